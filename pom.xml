@@ -21,9 +21,11 @@
     <module>protocol</module>
     <module>raft</module>
     <module>persistence</module>
+    <module>state-machine</module>
     <module>actors</module>
+    <module>requests</module>
     <module>grpc-api</module>
-    <module>registry</module>
+    <module>extensions</module>
     <module>node</module>
     <module>cli</module>
     <module>clients/java</module>
@@ -119,10 +121,15 @@
       <dependency><groupId>io.actd</groupId><artifactId>actd-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.actd</groupId><artifactId>actd-state-machine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.actd</groupId><artifactId>actd-state-machine</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-actors</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.actd</groupId><artifactId>actd-actors</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.actd</groupId><artifactId>actd-requests</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-grpc-api</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-registry</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-registry</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.actd</groupId><artifactId>actd-grpc-api</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.actd</groupId><artifactId>actd-extensions</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.actd</groupId><artifactId>actd-extensions</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><version>${project.version}</version></dependency>
@@ -236,7 +243,20 @@
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version>
+          <executions>
+            <!-- A module binds this execution to a phase if the tests of other modules use its fixtures. -->
+            <execution>
+              <id>fixtures</id><phase>none</phase><goals><goal>test-jar</goal></goals>
+              <configuration>
+                <skip>false</skip> <!-- Maven resolves it even with -Dmaven.test.skip -->
+                <includes><include>io/**/*.class</include><include>META-INF/services/**</include></includes>
+                <excludes><exclude>**/*Test.class</exclude><exclude>**/*Test$*.class</exclude></excludes>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.1</version></plugin>

@@ -13,7 +13,8 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId></dependency>
+    <!-- The tools that apply a log or read a store need the tables of all extensions, which node lists. -->
+    <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
@@ -30,7 +31,6 @@
     </dependency>
     <!-- Discards the storage layer's log messages. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 

@@ -7,7 +7,7 @@
   <description>The etcd API on the wire: gRPC services, health, plain HTTP endpoints, error texts</description>
   <properties><test.jvms>2</test.jvms></properties>
   <dependencies>
-    <dependency><groupId>io.actd</groupId><artifactId>actd-actors</artifactId></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-requests</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_${scala.binary.version}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream-typed_${scala.binary.version}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-grpc-runtime_${scala.binary.version}</artifactId></dependency>
@@ -36,4 +36,10 @@
     <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><version>${swagger.version}</version><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin><artifactId>maven-jar-plugin</artifactId><executions><execution><id>fixtures</id><phase>package</phase></execution></executions></plugin>
+    </plugins>
+  </build>
 </project>

@@ -12,8 +12,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.actd</groupId><artifactId>actd-grpc-api</artifactId></dependency>
-    <dependency><groupId>io.actd</groupId><artifactId>actd-registry</artifactId></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-extensions</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-slf4j_${scala.binary.version}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-management-cluster-http_${scala.binary.version}</artifactId></dependency>
     <!-- Reads PEM files, which Java does not; makes self-signed certificates. -->
@@ -57,8 +56,10 @@
 
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.actd</groupId><artifactId>actd-registry</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-extensions</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-state-machine</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-grpc-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -4,8 +4,7 @@
   <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.2.0</version></parent>
   <artifactId>actd-persistence</artifactId>
   <name>actd persistence</name>
-  <description>Durable state: the WAL, snapshots, the MVCC store and the state machine</description>
-
+  <description>Bytes on disk: the WAL, the storage engines, the MVCC store and the bbolt format</description>
 
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-raft</artifactId></dependency>
@@ -27,20 +26,7 @@
 
   <build>
     <plugins>
-      <plugin>
-        <!-- Other modules' tests use the simulated disk, the in-memory backend and the failpoint schedule. -->
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals><goal>test-jar</goal></goals>
-            <configuration>
-              <skip>false</skip> <!-- Maven resolves it even with -Dmaven.test.skip -->
-              <includes><include>io/actd/persistence/testkit/**</include><include>META-INF/services/**</include></includes>
-              <excludes><exclude>**/*Test.class</exclude><exclude>**/*Test$*.class</exclude></excludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
+      <plugin><artifactId>maven-jar-plugin</artifactId><executions><execution><id>fixtures</id><phase>package</phase></execution></executions></plugin>
     </plugins>
   </build>
 </project>

@@ -18,7 +18,8 @@
     </dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>io.actd</groupId><artifactId>actd-registry</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-state-machine</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-extensions</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><version>${jazzer.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-console</artifactId><scope>test</scope></dependency>

@@ -9,9 +9,10 @@
   <properties><test.gc.args>-XX:+UseSerialGC -Xmn512m</test.gc.args><maven.deploy.skip>true</maven.deploy.skip></properties>
 
   <dependencies>
-    <dependency><groupId>io.actd</groupId><artifactId>actd-actors</artifactId></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-state-machine</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
   </dependencies>

@@ -1,6 +1,6 @@
 # Builds actd, actdctl and actdutl in a checkout. Sourced by the launchers, which set home and have sourced find-jdk.sh.
 
-modules='protocol raft persistence actors grpc-api registry node cli'
+modules='protocol raft persistence state-machine actors requests grpc-api extensions node cli'
 
 # Prints a checksum of everything that the programs are built from. It depends on contents only, so a copy of a checkout is up to date.
 source_checksum() (

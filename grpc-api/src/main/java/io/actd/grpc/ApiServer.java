@@ -1,8 +1,6 @@
 package io.actd.grpc;
 
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.request.RequestProcessor;
-import io.actd.actors.request.RequestSettings;
 import io.actd.grpc.audit.AuditLog;
 import io.actd.grpc.auth.PasswordHasher;
 import io.actd.grpc.config.ApiConfig;
@@ -16,6 +14,8 @@ import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.transport.ClientPort;
 import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.grpc.transport.RequestClassifier;
+import io.actd.requests.RequestProcessor;
+import io.actd.requests.RequestSettings;
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;

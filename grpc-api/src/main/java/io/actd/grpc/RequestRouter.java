@@ -1,9 +1,9 @@
 package io.actd.grpc;
 
-import io.actd.actors.request.GrpcStatus;
 import io.actd.grpc.http.HttpEndpoints;
 import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.rpc.GrpcResponses;
+import io.actd.requests.GrpcStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;

@@ -2,9 +2,9 @@ package io.actd.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.actors.request.AuthConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.recorded.Certificates;
+import io.actd.requests.AuthConfig;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

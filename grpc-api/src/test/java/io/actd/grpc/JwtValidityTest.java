@@ -2,16 +2,16 @@ package io.actd.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.actors.request.AuthConfig;
-import io.actd.actors.request.JwtClaims;
 import io.actd.grpc.auth.JwtTokenProvider;
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.persistence.operation.AuthInfo;
-import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.api.AuthRoleAddRequest;
 import io.actd.protocol.api.AuthUserChangePasswordRequest;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RequestHeader;
+import io.actd.requests.AuthConfig;
+import io.actd.requests.JwtClaims;
+import io.actd.statemachine.CommandPayload;
+import io.actd.statemachine.operation.AuthInfo;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -7,16 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.actd.actors.request.Limit;
 import io.actd.grpc.config.ApiConfig.ConnectionLimits;
 import io.actd.grpc.config.ApiConfig.KeepAlive;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.operation.Operation;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.requests.Limit;
+import io.actd.statemachine.operation.Operation;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import io.actd.actors.scheduler.Client;
 import io.actd.actors.scheduler.Flow;
 import io.actd.actors.scheduler.Requester;
 import io.actd.grpc.auth.PasswordHasher;
-import io.actd.persistence.operation.Operation;
+import io.actd.statemachine.operation.Operation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;

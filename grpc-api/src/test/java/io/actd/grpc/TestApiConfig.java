@@ -1,14 +1,14 @@
 package io.actd.grpc;
 
 import com.google.protobuf.ByteString;
-import io.actd.actors.request.AuthConfig;
 import io.actd.grpc.audit.AuditConfig;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.ApiConfig.ApiFeature;
 import io.actd.grpc.config.ApiConfig.ConnectionLimits;
 import io.actd.grpc.config.ApiConfig.HttpAccess;
 import io.actd.grpc.config.ApiConfig.KeepAlive;
-import io.actd.persistence.operation.RequestLimits;
+import io.actd.requests.AuthConfig;
+import io.actd.statemachine.operation.RequestLimits;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.api.InternalAuthenticateRequest;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RequestHeader;
+import io.actd.statemachine.CommandPayload;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

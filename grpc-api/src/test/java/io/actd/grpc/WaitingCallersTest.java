@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.request.StreamOperation;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.KeyRange;
@@ -37,6 +36,7 @@ import io.actd.protocol.lock.LockRequest;
 import io.actd.protocol.lock.LockResponse;
 import io.actd.protocol.lock.UnlockRequest;
 import io.actd.protocol.lock.UnlockResponse;
+import io.actd.requests.StreamOperation;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Metadata;

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.actors.request.Limit;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
@@ -20,6 +19,7 @@ import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.election.LeaderRequest;
 import io.actd.protocol.election.LeaderResponse;
+import io.actd.requests.Limit;
 import io.grpc.stub.StreamObserver;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,8 +1,8 @@
 package io.actd.actors.api;
 
-import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.protocol.api.ManagedChange;
 import io.actd.protocol.api.Member;
+import io.actd.statemachine.cluster.ConfChanges;
 import java.util.List;
 
 /** One membership change (spec cluster.md), replicated as an etcd conf change. */

@@ -1,7 +1,7 @@
 package io.actd.actors.api;
 
-import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.statemachine.CommandPayload;
 
 /** Proposes commands for the replicated log. Thread-safe. */
 public interface ProposalApi {

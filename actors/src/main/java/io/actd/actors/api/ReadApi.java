@@ -1,10 +1,10 @@
 package io.actd.actors.api;
 
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.snapshot.AppliedLog;
-import io.actd.persistence.state.StateMachine;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.ResponseHeader;
+import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.snapshot.AppliedLog;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 

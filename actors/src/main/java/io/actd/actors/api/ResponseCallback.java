@@ -1,8 +1,8 @@
 package io.actd.actors.api;
 
-import io.actd.persistence.range.DeferredResponse;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
+import io.actd.statemachine.range.DeferredResponse;
 
 /** Receives the outcome of a request. Called once, on any thread; must neither block nor throw. */
 @FunctionalInterface

@@ -5,7 +5,7 @@ import io.actd.actors.history.EventRecorder;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.environment.Environment;
-import io.actd.persistence.state.StateMachine;
+import io.actd.statemachine.StateMachine;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**

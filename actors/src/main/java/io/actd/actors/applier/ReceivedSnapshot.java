@@ -1,6 +1,6 @@
 package io.actd.actors.applier;
 
-import io.actd.persistence.state.StateMachine;
+import io.actd.statemachine.StateMachine;
 
 /**
  * A snapshot from the leader that is opened, loaded and about to replace the local store.

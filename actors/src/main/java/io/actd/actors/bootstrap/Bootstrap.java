@@ -3,7 +3,7 @@ package io.actd.actors.bootstrap;
 import io.actd.actors.bootstrap.StartProtocol.StartMember;
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.identity.Incarnation;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.BootstrappingMember;
 import io.actd.protocol.join.ClusterInfoResponse;

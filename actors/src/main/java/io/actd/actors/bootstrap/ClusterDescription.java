@@ -2,7 +2,7 @@ package io.actd.actors.bootstrap;
 
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.identity.Incarnation;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterIncarnation;
 import io.actd.protocol.join.ClusterInfoResponse;

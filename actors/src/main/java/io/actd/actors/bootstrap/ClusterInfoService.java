@@ -2,10 +2,10 @@ package io.actd.actors.bootstrap;
 
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.member.MemberApi;
-import io.actd.persistence.state.cluster.ClusterTable;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
+import io.actd.statemachine.cluster.ClusterTable;
 import java.util.HashMap;
 
 /**

@@ -8,7 +8,7 @@ import io.actd.actors.bootstrap.StartProtocol.Stop;
 import io.actd.actors.bootstrap.StartProtocol.Warn;
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.identity.DiskIdentity;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;

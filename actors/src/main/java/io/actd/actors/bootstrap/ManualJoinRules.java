@@ -6,7 +6,7 @@ import io.actd.actors.bootstrap.StartProtocol.Query;
 import io.actd.actors.bootstrap.StartProtocol.StartMember;
 import io.actd.actors.bootstrap.StartProtocol.Stop;
 import io.actd.actors.member.MemberRemovedException;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoRequest;

@@ -1,6 +1,6 @@
 package io.actd.actors.bootstrap;
 
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

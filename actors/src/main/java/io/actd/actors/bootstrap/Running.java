@@ -15,7 +15,7 @@ import io.actd.actors.member.MemberReplacedException;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.identity.MarkerFile;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;

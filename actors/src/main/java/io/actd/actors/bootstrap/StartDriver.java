@@ -13,7 +13,7 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.identity.MarkerFile;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;

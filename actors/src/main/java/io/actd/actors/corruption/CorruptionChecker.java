@@ -14,7 +14,7 @@ import io.actd.actors.peer.PeerTransport;
 import io.actd.actors.role.RaftNode;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.persistence.environment.Clock;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.actd.actors.corruption;
 
 import com.google.common.collect.Maps;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.actd.actors.corruption;
 import io.actd.actors.peer.PeerMessage.HashRequest;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.IncrementalHash;
-import io.actd.persistence.state.StateMachine;
+import io.actd.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the hashes of this member's store, one at a time and in small steps. */

@@ -4,7 +4,7 @@ import io.actd.actors.history.ElectionRecorder;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerMessage.SnapshotRequest;
 import io.actd.actors.snapshot.SnapshotReceiver;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;

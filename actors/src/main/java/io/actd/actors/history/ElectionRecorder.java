@@ -3,9 +3,9 @@ package io.actd.actors.history;
 import static io.actd.actors.history.EventRecorder.event;
 
 import io.actd.actors.api.RaftStatus;
-import io.actd.persistence.state.StateMachine;
 import io.actd.protocol.extension.ClusterEvent;
 import io.actd.protocol.extension.ClusterEvent.Kind;
+import io.actd.statemachine.StateMachine;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -36,7 +36,7 @@ final class TrackedLease {
         this.grantId = grantId;
     }
 
-    /** See {@link io.actd.persistence.state.lease.LeaseView.LeaseInfo#isImplicit}. */
+    /** See {@link io.actd.statemachine.lease.LeaseView.LeaseInfo#isImplicit}. */
     boolean isImplicit() {
         return grantId == id;
     }

@@ -3,10 +3,10 @@ package io.actd.actors.maintenance;
 import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
-import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.statemachine.CommandPayload;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

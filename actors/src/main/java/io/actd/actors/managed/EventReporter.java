@@ -1,7 +1,7 @@
 package io.actd.actors.managed;
 
 import io.actd.actors.api.MemberMetrics;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.extension.ManagedMembership;
 import java.util.Locale;
 import org.slf4j.Logger;

@@ -1,7 +1,5 @@
 package io.actd.actors.recovery;
 
-import io.actd.persistence.state.StateMachine;
-import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalBatch;
 import io.actd.persistence.wal.WalRecovery;
@@ -10,6 +8,8 @@ import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
+import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.cluster.ConfChanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

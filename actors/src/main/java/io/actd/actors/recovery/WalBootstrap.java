@@ -2,7 +2,6 @@ package io.actd.actors.recovery;
 
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.environment.Environment;
-import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalBatch;
 import io.actd.persistence.wal.WalMetadata;
@@ -10,6 +9,7 @@ import io.actd.persistence.wal.WalOptions;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.Payload;
+import io.actd.statemachine.cluster.ConfChanges;
 import java.util.ArrayList;
 
 /**

@@ -4,7 +4,6 @@ import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.raft.Effect;
@@ -14,6 +13,7 @@ import io.actd.raft.Membership;
 import io.actd.raft.Message;
 import io.actd.raft.Payload;
 import io.actd.raft.Raft;
+import io.actd.statemachine.CommandPayload;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -4,9 +4,9 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
-import io.actd.persistence.state.StateMachine;
 import io.actd.protocol.ServerVersion;
 import io.actd.raft.Membership;
+import io.actd.statemachine.StateMachine;
 import java.util.List;
 import java.util.SortedSet;
 

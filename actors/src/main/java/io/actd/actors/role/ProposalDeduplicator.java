@@ -1,7 +1,7 @@
 package io.actd.actors.role;
 
-import io.actd.persistence.state.CommandPayload;
 import io.actd.raft.Message.ForwardedProposal;
+import io.actd.statemachine.CommandPayload;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -12,8 +12,8 @@ import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSource;
 import io.actd.actors.wal.WalReader;
 import io.actd.persistence.environment.Environment;
-import io.actd.persistence.state.StateMachine;
 import io.actd.raft.RaftConfig;
+import io.actd.statemachine.StateMachine;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 

@@ -2,10 +2,10 @@ package io.actd.actors.role;
 
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.applier.PendingResponses;
-import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.raft.Payload;
+import io.actd.statemachine.CommandPayload;
 import java.util.ArrayList;
 import java.util.List;
 

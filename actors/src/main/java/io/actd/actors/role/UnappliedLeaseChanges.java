@@ -1,7 +1,7 @@
 package io.actd.actors.role;
 
-import io.actd.persistence.state.CommandPayload;
 import io.actd.raft.Entry;
+import io.actd.statemachine.CommandPayload;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;

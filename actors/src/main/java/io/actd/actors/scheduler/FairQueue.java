@@ -1,7 +1,7 @@
 package io.actd.actors.scheduler;
 
 import com.google.common.collect.Collections2;
-import io.actd.persistence.operation.Operation;
+import io.actd.statemachine.operation.Operation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.actd.actors.scheduler;
 
-import io.actd.persistence.operation.Operation;
+import io.actd.statemachine.operation.Operation;
 
 /**
  * The requests of one class that a client sends on one connection. They are served in the order of their arrival.

@@ -1,7 +1,7 @@
 package io.actd.actors.scheduler;
 
 import io.actd.persistence.environment.Clock;
-import io.actd.persistence.operation.Operation;
+import io.actd.statemachine.operation.Operation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

@@ -3,7 +3,7 @@ package io.actd.actors.scheduler;
 import io.actd.actors.api.ReadApi;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.operation.Operation;
+import io.actd.statemachine.operation.Operation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -4,7 +4,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import com.typesafe.config.Config;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets.Share;
-import io.actd.persistence.operation.Operation;
+import io.actd.statemachine.operation.Operation;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.actd.actors.scheduler;
 
 import io.actd.actors.api.ReadApi;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.operation.Operation;
+import io.actd.statemachine.operation.Operation;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;

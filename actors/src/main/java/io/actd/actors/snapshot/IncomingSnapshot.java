@@ -2,8 +2,8 @@ package io.actd.actors.snapshot;
 
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.persistence.backend.Backend;
-import io.actd.persistence.snapshot.SnapshotRestorer;
 import io.actd.raft.SnapshotMetadata;
+import io.actd.statemachine.snapshot.SnapshotRestorer;
 
 /** A snapshot that is being received. */
 final class IncomingSnapshot {

@@ -1,6 +1,6 @@
 package io.actd.actors.snapshot;
 
-import io.actd.persistence.snapshot.SnapshotEncoder;
+import io.actd.statemachine.snapshot.SnapshotEncoder;
 import java.time.Duration;
 
 /**

@@ -4,8 +4,8 @@ import io.actd.actors.api.SnapshotMetrics;
 import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.persistence.environment.Clock;
-import io.actd.persistence.snapshot.SnapshotEncoder;
-import io.actd.persistence.state.StateMachine;
+import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.snapshot.SnapshotEncoder;
 
 /** The dependencies that all snapshot senders of one member share. */
 public record SnapshotSource(

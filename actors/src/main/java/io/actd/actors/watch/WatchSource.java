@@ -4,7 +4,7 @@ import io.actd.actors.api.ReadApi;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.range.ResponseHeaders;
+import io.actd.statemachine.range.ResponseHeaders;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
-import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.statemachine.CommandPayload;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

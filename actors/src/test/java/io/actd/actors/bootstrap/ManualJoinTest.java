@@ -15,7 +15,7 @@ import io.actd.actors.bootstrap.StartProtocol.Stop;
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoResponse;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.persistence.state.lease.LeaseView.LeaseInfo;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -16,6 +15,7 @@ import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
+import io.actd.statemachine.lease.LeaseView.LeaseInfo;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

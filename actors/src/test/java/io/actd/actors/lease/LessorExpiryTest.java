@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.operation.Command;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
+import io.actd.statemachine.operation.Command;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

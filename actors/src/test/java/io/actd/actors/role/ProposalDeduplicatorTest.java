@@ -3,11 +3,11 @@ package io.actd.actors.role;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RequestHeader;
 import io.actd.raft.Entry;
 import io.actd.raft.Message.ForwardedProposal;
+import io.actd.statemachine.CommandPayload;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

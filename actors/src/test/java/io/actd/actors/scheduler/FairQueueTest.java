@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.*;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.persistence.operation.Operation.Priority;
+import io.actd.statemachine.operation.Operation.Priority;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.IntFunction;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.lease.SingleMemberLog;
-import io.actd.persistence.operation.Operation.Priority;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.PutRequest;
+import io.actd.statemachine.operation.Operation.Priority;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;

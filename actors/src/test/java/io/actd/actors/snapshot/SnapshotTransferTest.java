@@ -10,7 +10,7 @@ import com.google.protobuf.ByteString;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
-import io.actd.persistence.snapshot.StoreDirectories;
+import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

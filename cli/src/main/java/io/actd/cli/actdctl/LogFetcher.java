@@ -2,10 +2,10 @@ package io.actd.cli.actdctl;
 
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.RpcException;
-import io.actd.persistence.snapshot.AppliedLog;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.ReadLogResponse;
+import io.actd.statemachine.snapshot.AppliedLog;
 import java.io.IOException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.actd.cli.actdutl;
 
 import io.actd.cli.common.LocalCommand;
 import io.actd.cli.common.Table;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import java.io.IOException;
 import java.nio.file.Path;

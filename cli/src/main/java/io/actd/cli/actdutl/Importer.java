@@ -1,11 +1,11 @@
 package io.actd.cli.actdutl;
 
 import io.actd.cli.common.CommandException;
-import io.actd.persistence.restore.EtcdStore;
-import io.actd.persistence.restore.WalTail;
 import io.actd.persistence.wal.WalRecovery;
 import io.actd.protocol.api.Member;
 import io.actd.raft.SnapshotMetadata;
+import io.actd.statemachine.restore.EtcdStore;
+import io.actd.statemachine.restore.WalTail;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

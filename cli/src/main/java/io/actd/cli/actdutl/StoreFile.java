@@ -9,7 +9,7 @@ import io.actd.cli.common.ProgressBar;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.mvcc.RevisionRecords;
-import io.actd.persistence.state.ConsistentIndex;
+import io.actd.statemachine.ConsistentIndex;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.state.StateMachine;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.ResponseHeader;
+import io.actd.statemachine.StateMachine;
 import io.actd.testkit.OldEtcd;
 import java.io.IOException;
 import java.nio.file.Files;

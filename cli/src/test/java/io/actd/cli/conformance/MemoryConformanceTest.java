@@ -7,15 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import io.actd.actors.request.StreamOperation;
-import io.actd.actors.request.service.RpcMethods;
 import io.actd.cli.conformance.Case.Transport;
 import io.actd.cli.conformance.Server.User;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
-import io.actd.persistence.operation.Operation.AuditKind;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.requests.StreamOperation;
+import io.actd.requests.service.RpcMethods;
+import io.actd.statemachine.operation.Operation.AuditKind;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.Polling;
 import io.grpc.ManagedChannel;

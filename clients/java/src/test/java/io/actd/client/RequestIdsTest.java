@@ -3,11 +3,11 @@ package io.actd.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Message;
-import io.actd.actors.request.Caller;
-import io.actd.actors.request.RpcMethod;
-import io.actd.actors.request.service.RpcMethods;
-import io.actd.persistence.operation.Operation.Idempotence;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.requests.Caller;
+import io.actd.requests.RpcMethod;
+import io.actd.requests.service.RpcMethods;
+import io.actd.statemachine.operation.Operation.Idempotence;
 import io.grpc.MethodDescriptor;
 import org.junit.jupiter.api.Test;
 

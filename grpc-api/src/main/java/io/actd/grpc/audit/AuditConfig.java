@@ -1,7 +1,7 @@
 package io.actd.grpc.audit;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.operation.Operation;
+import io.actd.statemachine.operation.Operation;
 import java.util.List;
 import java.util.Set;
 

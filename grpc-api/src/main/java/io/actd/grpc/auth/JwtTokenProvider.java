@@ -2,10 +2,10 @@ package io.actd.grpc.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.actd.actors.request.JwtClaims;
-import io.actd.actors.request.TokenProvider;
-import io.actd.persistence.operation.AuthInfo;
-import io.actd.persistence.state.auth.AuthState.UserDigest;
+import io.actd.requests.JwtClaims;
+import io.actd.requests.TokenProvider;
+import io.actd.statemachine.auth.AuthState.UserDigest;
+import io.actd.statemachine.operation.AuthInfo;
 import io.jsonwebtoken.Claims;
 import io.jsonwebtoken.ExpiredJwtException;
 import io.jsonwebtoken.JwtException;

@@ -1,11 +1,11 @@
 package io.actd.grpc.call;
 
-import io.actd.actors.request.Caller;
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.MessagePart;
-import io.actd.actors.request.ResponseBody;
-import io.actd.actors.request.ResponseSink;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.requests.Caller;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.MessagePart;
+import io.actd.requests.ResponseBody;
+import io.actd.requests.ResponseSink;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;

@@ -1,9 +1,9 @@
 package io.actd.grpc.call;
 
-import io.actd.actors.request.Caller;
 import io.actd.grpc.auth.CommonName;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.RequestId;
+import io.actd.requests.Caller;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -4,8 +4,8 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
-import io.actd.actors.request.RpcException;
 import io.actd.protocol.EtcdError;
+import io.actd.requests.RpcException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 

@@ -1,9 +1,9 @@
 package io.actd.grpc.config;
 
 import com.google.protobuf.ByteString;
-import io.actd.actors.request.AuthConfig;
 import io.actd.grpc.audit.AuditConfig;
-import io.actd.persistence.operation.RequestLimits;
+import io.actd.requests.AuthConfig;
+import io.actd.statemachine.operation.RequestLimits;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Predicate;

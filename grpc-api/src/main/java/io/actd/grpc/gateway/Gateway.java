@@ -2,16 +2,16 @@ package io.actd.grpc.gateway;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.Message;
-import io.actd.actors.request.Caller;
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.MessagePart;
-import io.actd.actors.request.RequestProcessor;
-import io.actd.actors.request.ResponseBody;
-import io.actd.actors.request.RpcException;
-import io.actd.actors.request.RpcMethod;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
 import io.actd.protocol.EtcdError;
+import io.actd.requests.Caller;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.MessagePart;
+import io.actd.requests.RequestProcessor;
+import io.actd.requests.ResponseBody;
+import io.actd.requests.RpcException;
+import io.actd.requests.RpcMethod;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Locale;
@@ -26,7 +26,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import scala.jdk.javaapi.DurationConverters;
 
-/** The JSON gateway: decodes requests, passes them to the {@link io.actd.actors.request.RequestProcessor}, and encodes the responses. */
+/** The JSON gateway: decodes requests, passes them to the {@link io.actd.requests.RequestProcessor}, and encodes the responses. */
 public final class Gateway {
     private static final GrpcStatus NOT_FOUND = new GrpcStatus(GrpcStatus.NOT_FOUND, "Not Found");
     private static final GrpcStatus WRONG_METHOD = GrpcStatus.unimplemented("Method Not Allowed");

@@ -1,9 +1,9 @@
 package io.actd.grpc.gateway;
 
-import io.actd.actors.request.Caller;
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.RpcException;
 import io.actd.grpc.call.Metadata;
+import io.actd.requests.Caller;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.RpcException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Locale;

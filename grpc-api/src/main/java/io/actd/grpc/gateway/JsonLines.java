@@ -2,9 +2,9 @@ package io.actd.grpc.gateway;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
-import io.actd.actors.request.ResponseFormat;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
+import io.actd.requests.ResponseFormat;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;

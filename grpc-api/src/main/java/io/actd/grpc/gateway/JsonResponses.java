@@ -1,8 +1,8 @@
 package io.actd.grpc.gateway;
 
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.MessagePart;
 import io.actd.grpc.call.Exchanges;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.MessagePart;
 import java.util.List;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ContentTypes;

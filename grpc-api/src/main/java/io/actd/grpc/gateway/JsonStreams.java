@@ -1,13 +1,13 @@
 package io.actd.grpc.gateway;
 
 import com.google.protobuf.Message;
-import io.actd.actors.request.Caller;
-import io.actd.actors.request.MessagePart;
-import io.actd.actors.request.RequestProcessor;
-import io.actd.actors.request.ResponseBody;
-import io.actd.actors.request.RpcException;
-import io.actd.actors.request.RpcMethod;
 import io.actd.grpc.call.Exchanges;
+import io.actd.requests.Caller;
+import io.actd.requests.MessagePart;
+import io.actd.requests.RequestProcessor;
+import io.actd.requests.ResponseBody;
+import io.actd.requests.RpcException;
+import io.actd.requests.RpcMethod;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpRequest;

@@ -2,12 +2,12 @@ package io.actd.grpc.gateway;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.actd.actors.request.Caller;
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.RpcException;
 import io.actd.grpc.limit.BodyReader;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
+import io.actd.requests.Caller;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.RpcException;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;

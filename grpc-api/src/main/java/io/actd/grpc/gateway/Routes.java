@@ -1,8 +1,8 @@
 package io.actd.grpc.gateway;
 
 import com.google.common.base.CaseFormat;
-import io.actd.actors.request.RpcMethod;
-import io.actd.actors.request.service.RpcMethods;
+import io.actd.requests.RpcMethod;
+import io.actd.requests.service.RpcMethods;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;

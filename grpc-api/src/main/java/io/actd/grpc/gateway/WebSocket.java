@@ -1,9 +1,9 @@
 package io.actd.grpc.gateway;
 
-import io.actd.actors.request.Caller;
-import io.actd.actors.request.MessagePart;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
+import io.actd.requests.Caller;
+import io.actd.requests.MessagePart;
 import java.util.function.BiFunction;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;

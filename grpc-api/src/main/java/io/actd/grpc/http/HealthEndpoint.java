@@ -6,12 +6,12 @@ import static org.apache.pekko.http.javadsl.server.Directives.parameterOptional;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.google.protobuf.Message;
-import io.actd.actors.request.RequestProcessor;
-import io.actd.actors.request.RpcException;
-import io.actd.actors.request.maintenance.HealthRead;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmType;
+import io.actd.requests.RequestProcessor;
+import io.actd.requests.RpcException;
+import io.actd.requests.maintenance.HealthRead;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -8,12 +8,12 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.reject;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
-import io.actd.actors.request.RequestProcessor;
 import io.actd.grpc.auth.CommonName;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.gateway.Gateway;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.plain.PlainApi;
+import io.actd.requests.RequestProcessor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;

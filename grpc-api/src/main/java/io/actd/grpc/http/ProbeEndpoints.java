@@ -9,10 +9,10 @@ import static org.apache.pekko.http.javadsl.server.Directives.pathEnd;
 import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
 import static org.apache.pekko.http.javadsl.server.Directives.reject;
 
-import io.actd.actors.request.RequestProcessor;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmType;
+import io.actd.requests.RequestProcessor;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.actd.grpc.limit;
 
-import io.actd.actors.request.Caller;
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.RpcException;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
+import io.actd.requests.Caller;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.RpcException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,8 +1,8 @@
 package io.actd.grpc.limit;
 
 import com.google.common.util.concurrent.RateLimiter;
-import io.actd.actors.request.Limit;
-import io.actd.actors.request.LimitReporter;
+import io.actd.requests.Limit;
+import io.actd.requests.LimitReporter;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

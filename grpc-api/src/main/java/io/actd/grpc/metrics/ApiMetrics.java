@@ -1,6 +1,6 @@
 package io.actd.grpc.metrics;
 
-import io.actd.actors.request.RequestMetrics;
+import io.actd.requests.RequestMetrics;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,18 +1,18 @@
 package io.actd.grpc.plain;
 
 import com.google.protobuf.Message;
-import io.actd.actors.request.Caller;
-import io.actd.actors.request.RequestProcessor;
-import io.actd.actors.request.ResponseBody;
-import io.actd.actors.request.RpcException;
-import io.actd.actors.request.RpcMethod;
-import io.actd.actors.request.service.RpcMethods;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.AuthenticateResponse;
+import io.actd.requests.Caller;
+import io.actd.requests.RequestProcessor;
+import io.actd.requests.ResponseBody;
+import io.actd.requests.RpcException;
+import io.actd.requests.RpcMethod;
+import io.actd.requests.service.RpcMethods;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +23,7 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Calls the services through the {@link io.actd.actors.request.RequestProcessor}. Stages and sources fail with {@link RpcException}. Thread-safe. */
+/** Calls the services through the {@link io.actd.requests.RequestProcessor}. Stages and sources fail with {@link RpcException}. Thread-safe. */
 record Calls(RequestProcessor processor, Materializer materializer) {
     /** Calls a unary method whose response has no key-values. Dependent stages may run on an actor's thread. */
     <Q extends Message, R> CompletionStage<R> unary(RpcMethod<Q> method, Q request, Caller caller, Class<R> type) {

@@ -2,9 +2,9 @@ package io.actd.grpc.plain;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
-import io.actd.actors.request.ResponseFormat;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
+import io.actd.requests.ResponseFormat;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.actd.grpc.plain;
 
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
-import io.actd.actors.request.RpcException;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
+import io.actd.requests.RpcException;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 

@@ -1,7 +1,7 @@
 package io.actd.grpc.plain;
 
 import com.google.protobuf.ByteString;
-import io.actd.actors.request.RpcException;
+import io.actd.requests.RpcException;
 import java.util.HexFormat;
 
 /** Percent-encoding of bytes (RFC 3986 §2.1). The JDK's URL coders work on text, so they would damage keys that are not UTF-8. */

@@ -1,10 +1,10 @@
 package io.actd.grpc.plain;
 
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.RequestProcessor;
-import io.actd.actors.request.RpcException;
 import io.actd.grpc.limit.BodyReader;
 import io.actd.protocol.EtcdError;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.RequestProcessor;
+import io.actd.requests.RpcException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

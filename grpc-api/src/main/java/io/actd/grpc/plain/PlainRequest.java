@@ -2,10 +2,10 @@ package io.actd.grpc.plain;
 
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.RpcException;
 import io.actd.grpc.call.Metadata;
 import io.actd.persistence.mvcc.KeyRange;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.RpcException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.actd.grpc.plain;
 
-import io.actd.actors.request.GrpcStatus;
 import io.actd.grpc.call.Exchanges;
 import io.actd.protocol.EtcdError;
+import io.actd.requests.GrpcStatus;
 import io.grpc.Status;
 import java.util.Map;
 import org.apache.pekko.http.javadsl.model.ContentTypes;

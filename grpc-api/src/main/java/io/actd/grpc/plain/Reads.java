@@ -1,14 +1,14 @@
 package io.actd.grpc.plain;
 
 import com.google.common.collect.Comparators;
-import io.actd.actors.request.RpcException;
-import io.actd.actors.request.service.RpcMethods;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RangeStreamResponse;
+import io.actd.requests.RpcException;
+import io.actd.requests.service.RpcMethods;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -1,15 +1,15 @@
 package io.actd.grpc.plain;
 
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.ResponseBody;
-import io.actd.actors.request.RpcException;
-import io.actd.actors.request.service.RpcMethods;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.ResponseBody;
+import io.actd.requests.RpcException;
+import io.actd.requests.service.RpcMethods;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,6 +1,6 @@
 /**
  * The plain HTTP API under {@code /v1/kv/}, for curl and shell scripts. It translates requests into calls of the KV, Watch and Auth
- * services, which pass the same {@link io.actd.actors.request.RequestProcessor} as over gRPC. {@link io.actd.grpc.plain.PlainApi} is the entry
+ * services, which pass the same {@link io.actd.requests.RequestProcessor} as over gRPC. {@link io.actd.grpc.plain.PlainApi} is the entry
  * point.
  */
 @NullMarked

@@ -1,9 +1,9 @@
 package io.actd.grpc.rpc;
 
-import io.actd.actors.request.RpcException;
 import io.actd.grpc.limit.RequestBuffer;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
+import io.actd.requests.RpcException;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.stream.Attributes;

@@ -1,8 +1,8 @@
 package io.actd.grpc.rpc;
 
 import com.google.common.primitives.Ints;
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.RpcException;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.RpcException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.actd.grpc.rpc;
 
-import io.actd.actors.request.ResponseBody;
-import io.actd.actors.request.ResponseFormat;
-import io.actd.actors.request.ResponseSink;
 import io.actd.persistence.mvcc.Encoding;
+import io.actd.requests.ResponseBody;
+import io.actd.requests.ResponseFormat;
+import io.actd.requests.ResponseSink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

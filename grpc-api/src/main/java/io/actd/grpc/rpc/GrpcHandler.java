@@ -2,12 +2,6 @@ package io.actd.grpc.rpc;
 
 import com.google.common.base.Suppliers;
 import com.google.protobuf.Message;
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.Limit;
-import io.actd.actors.request.RequestProcessor;
-import io.actd.actors.request.RpcException;
-import io.actd.actors.request.RpcMethod;
-import io.actd.actors.request.service.RpcMethods;
 import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
@@ -22,6 +16,12 @@ import io.actd.protocol.extension.Extension;
 import io.actd.protocol.health.Health;
 import io.actd.protocol.health.HealthHandlerFactory;
 import io.actd.protocol.lock.Lock;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.Limit;
+import io.actd.requests.RequestProcessor;
+import io.actd.requests.RpcException;
+import io.actd.requests.RpcMethod;
+import io.actd.requests.service.RpcMethods;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +48,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Finds the method of a gRPC request, enforces the limits on its messages, and passes them to the {@link io.actd.actors.request.RequestProcessor}. A single request message
+ * Finds the method of a gRPC request, enforces the limits on its messages, and passes them to the {@link io.actd.requests.RequestProcessor}. A single request message
  * is collected first; it nearly always arrives complete, and then needs no stream.
  */
 public final class GrpcHandler {

@@ -1,9 +1,9 @@
 package io.actd.grpc.rpc;
 
-import io.actd.actors.request.Caller;
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.RpcException;
 import io.actd.grpc.call.Metadata;
+import io.actd.requests.Caller;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.RpcException;
 import org.apache.pekko.http.scaladsl.model.HttpHeader;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 

@@ -2,11 +2,11 @@ package io.actd.grpc.rpc;
 
 import com.google.common.escape.Escaper;
 import com.google.common.net.PercentEscaper;
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.ResponseSink;
-import io.actd.actors.request.RpcException;
 import io.actd.grpc.call.Exchanges;
 import io.actd.protocol.Pushback;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.ResponseSink;
+import io.actd.requests.RpcException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;

@@ -1,10 +1,10 @@
 package io.actd.grpc.transport;
 
-import io.actd.actors.request.Limit;
 import io.actd.actors.scheduler.Client;
 import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.operation.Operation;
+import io.actd.requests.Limit;
+import io.actd.statemachine.operation.Operation;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;

@@ -1,12 +1,12 @@
 package io.actd.grpc.transport;
 
-import io.actd.actors.request.Limit;
 import io.actd.actors.scheduler.FairPool;
 import io.actd.actors.scheduler.Scheduler;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.limit.ClientLimits;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.requests.Limit;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;

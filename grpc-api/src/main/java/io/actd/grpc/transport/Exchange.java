@@ -1,13 +1,13 @@
 package io.actd.grpc.transport;
 
-import io.actd.actors.request.Caller;
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.Limit;
-import io.actd.actors.request.RpcException;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.rpc.GrpcResponses;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.Encoding;
+import io.actd.requests.Caller;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.Limit;
+import io.actd.requests.RpcException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;

@@ -1,9 +1,9 @@
 package io.actd.grpc.transport;
 
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.Limit;
 import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.Limit;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;

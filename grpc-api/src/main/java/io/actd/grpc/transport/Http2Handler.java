@@ -6,10 +6,10 @@ import static io.netty.handler.codec.http2.Http2Error.NO_ERROR;
 import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
 import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
 
-import io.actd.actors.request.Limit;
-import io.actd.actors.request.RpcException;
 import io.actd.grpc.rpc.FrameValidator;
 import io.actd.grpc.rpc.GrpcResponses;
+import io.actd.requests.Limit;
+import io.actd.requests.RpcException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;

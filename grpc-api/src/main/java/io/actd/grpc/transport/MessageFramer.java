@@ -1,6 +1,6 @@
 package io.actd.grpc.transport;
 
-import io.actd.actors.request.MessagePart;
+import io.actd.requests.MessagePart;
 import java.nio.ByteBuffer;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;

@@ -2,7 +2,7 @@ package io.actd.grpc.transport;
 
 import io.actd.actors.scheduler.Flow;
 import io.actd.actors.scheduler.Requester;
-import io.actd.persistence.operation.Operation;
+import io.actd.statemachine.operation.Operation;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;

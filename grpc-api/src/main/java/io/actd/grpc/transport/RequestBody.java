@@ -1,11 +1,11 @@
 package io.actd.grpc.transport;
 
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.PullSource;
-import io.actd.actors.request.RpcException;
 import io.actd.grpc.limit.RequestBuffer;
 import io.actd.grpc.rpc.FrameValidator;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.PullSource;
+import io.actd.requests.RpcException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

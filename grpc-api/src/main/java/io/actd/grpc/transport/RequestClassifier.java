@@ -1,15 +1,15 @@
 package io.actd.grpc.transport;
 
 import com.google.protobuf.Message;
-import io.actd.actors.request.Caller;
-import io.actd.actors.request.RequestProcessor;
-import io.actd.actors.request.RpcMethod;
-import io.actd.actors.request.service.RpcMethods;
 import io.actd.actors.scheduler.Client;
 import io.actd.actors.scheduler.Flow;
 import io.actd.grpc.call.Metadata;
 import io.actd.grpc.rpc.FrameValidator;
-import io.actd.persistence.operation.Operation.Priority;
+import io.actd.requests.Caller;
+import io.actd.requests.RequestProcessor;
+import io.actd.requests.RpcMethod;
+import io.actd.requests.service.RpcMethods;
+import io.actd.statemachine.operation.Operation.Priority;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.actd.grpc.transport;
 
-import io.actd.actors.request.GrpcStatus;
 import io.actd.grpc.rpc.GrpcResponses;
+import io.actd.requests.GrpcStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

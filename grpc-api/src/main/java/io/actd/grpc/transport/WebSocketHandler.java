@@ -1,10 +1,10 @@
 package io.actd.grpc.transport;
 
-import io.actd.actors.request.Limit;
-import io.actd.actors.request.MessagePart;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Exchanges.WebSocketFlow;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.requests.Limit;
+import io.actd.requests.MessagePart;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

@@ -3,7 +3,7 @@ package io.actd.grpc.call;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.actors.request.PullSource;
+import io.actd.requests.PullSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;

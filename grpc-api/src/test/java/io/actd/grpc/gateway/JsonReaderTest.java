@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.sun.management.ThreadMXBean;
-import io.actd.actors.request.RpcException;
 import io.actd.protocol.api.PutRequest;
+import io.actd.requests.RpcException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;

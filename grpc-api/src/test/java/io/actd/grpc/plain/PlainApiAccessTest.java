@@ -6,13 +6,13 @@ import static io.actd.grpc.plain.PlainClient.summary;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.actd.actors.request.AuthConfig;
 import io.actd.grpc.Json;
 import io.actd.grpc.TestApiConfig;
 import io.actd.grpc.TestServer;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.recorded.Certificates;
+import io.actd.requests.AuthConfig;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -1,13 +1,13 @@
 package io.actd.grpc.recorded;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.actd.actors.request.AuthConfig;
-import io.actd.actors.request.TokenProvider;
 import io.actd.grpc.TestApiConfig;
 import io.actd.grpc.auth.JwtTokenProvider;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.ApiConfig.HttpAccess;
-import io.actd.persistence.operation.RequestLimits;
+import io.actd.requests.AuthConfig;
+import io.actd.requests.TokenProvider;
+import io.actd.statemachine.operation.RequestLimits;
 import io.actd.testkit.TestCa;
 import java.security.KeyPair;
 import java.time.Duration;

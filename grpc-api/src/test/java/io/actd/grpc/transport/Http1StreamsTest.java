@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.actors.request.MessagePart;
 import io.actd.grpc.TestCalls;
 import io.actd.grpc.TestServer;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.requests.MessagePart;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;

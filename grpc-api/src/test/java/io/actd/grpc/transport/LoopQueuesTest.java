@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.actd.actors.scheduler.Client;
 import io.actd.actors.scheduler.Flow;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.operation.Operation;
+import io.actd.statemachine.operation.Operation;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.actors.request.MessagePart;
 import io.actd.grpc.TestCalls;
 import io.actd.grpc.TestServer;
 import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.requests.MessagePart;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;

@@ -2,11 +2,11 @@ package io.actd.node.config;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
+import io.actd.extensions.registry.dns.DnsSettings;
 import io.actd.node.flag.BadValueException;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.Url;
-import io.actd.registry.dns.DnsSettings;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

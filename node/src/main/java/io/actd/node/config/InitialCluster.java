@@ -4,7 +4,7 @@ import io.actd.actors.bootstrap.StartFlags;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.Url;
 import io.actd.persistence.identity.MarkerFile;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import java.net.UnknownHostException;
 import java.util.Collection;

@@ -1,6 +1,8 @@
 package io.actd.node.config;
 
 import io.actd.actors.member.MemberConfig;
+import io.actd.extensions.registry.dns.DnsSettings;
+import io.actd.extensions.registry.health.Network;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
@@ -12,9 +14,7 @@ import io.actd.node.flag.UsageException;
 import io.actd.node.log.AuditSettings;
 import io.actd.node.tls.TlsSettings;
 import io.actd.persistence.backend.StorageEngine;
-import io.actd.persistence.operation.RequestLimits;
-import io.actd.registry.dns.DnsSettings;
-import io.actd.registry.health.Network;
+import io.actd.statemachine.operation.RequestLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

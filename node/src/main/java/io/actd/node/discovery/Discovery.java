@@ -3,7 +3,7 @@ package io.actd.node.discovery;
 import io.actd.node.config.DiscoveryFlags;
 import io.actd.node.flag.BadValueException;
 import io.actd.node.flag.Url;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.mvcc.KeyValue;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;

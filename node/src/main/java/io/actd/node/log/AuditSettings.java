@@ -3,7 +3,7 @@ package io.actd.node.log;
 import com.google.protobuf.ByteString;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagValues;
-import io.actd.persistence.operation.Operation.AuditKind;
+import io.actd.statemachine.operation.Operation.AuditKind;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.actd.node.metrics;
 
 import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.Limit;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.node.tracing.Tracing;
-import io.actd.persistence.operation.Operation.Priority;
 import io.actd.protocol.api.Rpc;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.Limit;
+import io.actd.statemachine.operation.Operation.Priority;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;

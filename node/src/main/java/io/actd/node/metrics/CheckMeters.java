@@ -1,6 +1,6 @@
 package io.actd.node.metrics;
 
-import io.actd.registry.health.CheckMetrics;
+import io.actd.extensions.registry.health.CheckMetrics;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 

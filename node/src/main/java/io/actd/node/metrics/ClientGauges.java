@@ -1,8 +1,8 @@
 package io.actd.node.metrics;
 
-import io.actd.actors.request.RequestProcessor;
-import io.actd.persistence.operation.Operation.Priority;
 import io.actd.protocol.extension.ClientLoad;
+import io.actd.requests.RequestProcessor;
+import io.actd.statemachine.operation.Operation.Priority;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleBiFunction;

@@ -1,6 +1,6 @@
 package io.actd.node.metrics;
 
-import io.actd.registry.dns.DnsMetrics;
+import io.actd.extensions.registry.dns.DnsMetrics;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 
 /** The metrics of the DNS server. */

@@ -5,7 +5,7 @@ import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.SnapshotMetrics;
 import io.actd.node.tracing.Tracing;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.extension.MembershipEvent;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;

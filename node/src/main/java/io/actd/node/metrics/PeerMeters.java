@@ -1,7 +1,7 @@
 package io.actd.node.metrics;
 
 import io.actd.actors.peer.PeerMetrics;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.util.concurrent.ConcurrentHashMap;

@@ -3,7 +3,7 @@ package io.actd.node.metrics;
 import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
 import io.actd.actors.api.SnapshotMetrics;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;

@@ -1,6 +1,6 @@
 package io.actd.node.metrics;
 
-import static io.actd.persistence.state.cluster.MemberIds.hex;
+import static io.actd.persistence.identity.MemberIds.hex;
 
 import com.google.protobuf.TextFormat;
 import io.actd.actors.member.MemberApi;

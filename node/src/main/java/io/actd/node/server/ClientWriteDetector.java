@@ -2,13 +2,13 @@ package io.actd.node.server;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.actd.persistence.environment.Disk;
-import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalRecovery;
 import io.actd.persistence.wal.WalWriteException;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.raft.Entry;
+import io.actd.statemachine.cluster.ConfChanges;
 import java.nio.file.Path;
 
 /**

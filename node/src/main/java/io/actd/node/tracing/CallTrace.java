@@ -1,7 +1,7 @@
 package io.actd.node.tracing;
 
-import io.actd.actors.request.GrpcStatus;
-import io.actd.actors.request.RequestMetrics.Trace;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.RequestMetrics.Trace;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.context.Context;

@@ -1,7 +1,7 @@
 package io.actd.node.tracing;
 
-import io.actd.actors.request.RequestMetrics.Trace;
 import io.actd.node.config.TracingFlags;
+import io.actd.requests.RequestMetrics.Trace;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.Tracer;

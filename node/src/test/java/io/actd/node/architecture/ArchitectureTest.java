@@ -45,7 +45,9 @@ class ArchitectureTest {
 
     private static final String RAFT = "io.actd.raft..";
     private static final String PERSISTENCE = "io.actd.persistence..";
+    private static final String STATE_MACHINE = "io.actd.statemachine..";
     private static final String ACTORS = "io.actd.actors..";
+    private static final String REQUESTS = "io.actd.requests..";
     private static final String BBOLT = "io.actd.persistence.bbolt..";
 
     /** Maven rules out cycles between modules, so this also keeps the server's packages in their order. */
@@ -54,6 +56,8 @@ class ArchitectureTest {
         var exceptions = Map.of(
                 "grpc-api",
                 "grpc",
+                "state-machine",
+                "statemachine",
                 "multi-jvm-tests",
                 "multijvm",
                 "java",
@@ -150,7 +154,7 @@ class ArchitectureTest {
     void persistenceAndActors_doNotDependOnHttpOrGrpc() {
         noClasses()
                 .that()
-                .resideInAnyPackage(PERSISTENCE, ACTORS)
+                .resideInAnyPackage(PERSISTENCE, STATE_MACHINE, ACTORS, REQUESTS)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.apache.pekko.http..", "org.apache.pekko.grpc..")
@@ -166,7 +170,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(
-                        ".*\\.(MvccStore|StateMachine|ReadApi|ProposalApi)|io\\.actd\\.persistence\\.(range|backend)\\..*")
+                        ".*\\.(MvccStore|StateMachine|ReadApi|ProposalApi)|io\\.actd\\.(statemachine\\.range|persistence\\.backend)\\..*")
                 .check(SERVER);
     }
 
@@ -174,7 +178,7 @@ class ArchitectureTest {
     void registry_reachesTheMemberOnlyThroughRequests() {
         noClasses()
                 .that()
-                .resideInAPackage("io.actd.registry..")
+                .resideInAPackage("io.actd.extensions.registry..")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching("io.actd.*\\.(StateMachine|State|MvccStore|WatchHub|\\w+Api)")
@@ -183,7 +187,7 @@ class ArchitectureTest {
 
     /** The code that the simulation runs, which must be deterministic. */
     private static DescribedPredicate<JavaClass> simulated() {
-        return JavaClass.Predicates.resideInAnyPackage(RAFT, PERSISTENCE, ACTORS)
+        return JavaClass.Predicates.resideInAnyPackage(RAFT, PERSISTENCE, STATE_MACHINE, ACTORS, REQUESTS)
                 .and(DescribedPredicate.not(
                         JavaClass.Predicates.resideInAnyPackage("io.actd.persistence.environment..", BBOLT)))
                 .as("simulated code");

@@ -15,7 +15,7 @@ import io.actd.node.flag.Url;
 import io.actd.node.flag.UsageException;
 import io.actd.node.log.LogSettings;
 import io.actd.node.tls.TlsSettings;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -13,7 +13,7 @@ import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagTable;
 import io.actd.persistence.identity.MarkerFile;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import java.util.List;
 import java.util.Map;

@@ -1,23 +1,23 @@
 package io.actd.node.dns;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
-import static io.actd.registry.dns.Messages.answers;
-import static io.actd.registry.dns.Messages.question;
+import static io.actd.extensions.registry.dns.Messages.answers;
+import static io.actd.extensions.registry.dns.Messages.question;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.actd.actors.member.MemberApi;
+import io.actd.extensions.registry.client.LocalClient;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.server.Node;
 import io.actd.node.server.StartupException;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.PutRequest;
-import io.actd.registry.client.LocalClient;
+import io.actd.statemachine.CommandPayload;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
 import java.io.IOException;

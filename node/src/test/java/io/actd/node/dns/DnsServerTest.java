@@ -1,13 +1,16 @@
 package io.actd.node.dns;
 
+import static io.actd.extensions.registry.dns.Messages.answers;
 import static io.actd.node.dns.DnsMember.await;
 import static io.actd.node.dns.DnsMember.freeUrl;
-import static io.actd.registry.dns.Messages.answers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.extensions.registry.dns.CountingMetrics;
+import io.actd.extensions.registry.dns.DnsServer;
+import io.actd.extensions.registry.dns.DnsSettings;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
@@ -19,9 +22,6 @@ import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.extension.Quota;
 import io.actd.protocol.extension.QuotaSetRequest;
-import io.actd.registry.dns.CountingMetrics;
-import io.actd.registry.dns.DnsServer;
-import io.actd.registry.dns.DnsSettings;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.io.IOException;

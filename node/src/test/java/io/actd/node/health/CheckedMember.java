@@ -3,6 +3,7 @@ package io.actd.node.health;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import io.actd.actors.member.MemberApi;
+import io.actd.extensions.registry.client.LocalClient;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.server.Node;
 import io.actd.node.server.StartupException;
@@ -19,7 +20,6 @@ import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.mvcc.KeyValue;
-import io.actd.registry.client.LocalClient;
 import io.actd.testkit.Polling;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;

@@ -5,6 +5,8 @@ import static io.actd.node.health.CheckedMember.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.actd.extensions.registry.health.HttpTarget;
+import io.actd.extensions.registry.health.LateWrite;
 import io.actd.node.Actd;
 import io.actd.node.config.NodeConfig;
 import io.actd.persistence.environment.Failpoints;
@@ -22,8 +24,6 @@ import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.Quota;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.mvcc.KeyValue;
-import io.actd.registry.health.HttpTarget;
-import io.actd.registry.health.LateWrite;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TestCa;

@@ -3,10 +3,10 @@ package io.actd.node.health;
 import static io.actd.node.health.CheckedMember.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.actd.extensions.registry.health.HttpTarget;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MoveLeaderRequest;
-import io.actd.registry.health.HttpTarget;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.nio.file.Path;

@@ -4,11 +4,11 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.actd.extensions.registry.client.ListWatch;
+import io.actd.extensions.registry.client.Tenants;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.KVGrpc;
-import io.actd.registry.client.ListWatch;
-import io.actd.registry.client.Tenants;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.nio.file.Path;

@@ -4,13 +4,13 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
+import io.actd.extensions.registry.dns.Messages;
 import io.actd.node.Main;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.TxnRequest;
-import io.actd.registry.dns.Messages;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.actors.request.RequestMetrics.RpcType;
 import io.actd.grpc.metrics.ApiMetrics.Format;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.log.LogSettings;
 import io.actd.node.log.Logging;
+import io.actd.requests.RequestMetrics.RpcType;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

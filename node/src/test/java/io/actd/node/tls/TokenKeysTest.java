@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.actors.request.JwtClaims;
 import io.actd.grpc.auth.JwtTokenProvider;
-import io.actd.persistence.operation.AuthInfo;
-import io.actd.persistence.state.auth.AuthState.UserDigest;
 import io.actd.protocol.TlsException;
+import io.actd.requests.JwtClaims;
+import io.actd.statemachine.auth.AuthState.UserDigest;
+import io.actd.statemachine.operation.AuthInfo;
 import io.actd.testkit.TestCa;
 import java.nio.file.Files;
 import java.nio.file.Path;

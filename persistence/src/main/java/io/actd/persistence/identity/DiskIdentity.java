@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
-import io.actd.persistence.state.cluster.MemberIds;
 import io.actd.persistence.wal.Wal;
 import io.actd.raft.LogRollbackException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.actd.fuzzing;
 
 import com.google.protobuf.Message;
-import io.actd.actors.request.RpcMethod;
+import io.actd.requests.RpcMethod;
 import java.io.IOException;
 
 /** Every input is well-formed, so the fuzzer spends its time on combinations of values and of requests. */

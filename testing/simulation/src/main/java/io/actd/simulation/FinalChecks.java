@@ -1,9 +1,6 @@
 package io.actd.simulation;
 
 import io.actd.persistence.environment.MemoryBudgets.Budget;
-import io.actd.persistence.range.DeferredResponse;
-import io.actd.persistence.state.StateMachine;
-import io.actd.persistence.state.lease.LeaseView.LeaseInfo;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
@@ -12,6 +9,9 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.simulation.client.Client;
 import io.actd.simulation.client.Prober;
 import io.actd.simulation.cluster.Host;
+import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.lease.LeaseView.LeaseInfo;
+import io.actd.statemachine.range.DeferredResponse;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.KeyRange;
 import java.util.ArrayList;

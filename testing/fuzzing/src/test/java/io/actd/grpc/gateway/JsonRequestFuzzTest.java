@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import io.actd.actors.request.RpcMethod;
 import io.actd.fuzzing.RequestFuzzTarget;
+import io.actd.requests.RpcMethod;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 

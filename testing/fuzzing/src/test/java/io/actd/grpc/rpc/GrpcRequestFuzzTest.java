@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Message;
-import io.actd.actors.request.RpcMethod;
 import io.actd.fuzzing.RequestFuzzTarget;
 import io.actd.grpc.call.NestedMessageCounter;
+import io.actd.requests.RpcMethod;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.zip.GZIPOutputStream;

@@ -1,8 +1,8 @@
 package io.actd.simulation.client;
 
 import com.google.protobuf.Message;
-import io.actd.actors.request.GrpcStatus;
 import io.actd.protocol.EtcdError;
+import io.actd.requests.GrpcStatus;
 
 /** The outcome of a call, as far as the client knows it. */
 public sealed interface CallResult {

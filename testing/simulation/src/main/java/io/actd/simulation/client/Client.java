@@ -2,8 +2,8 @@ package io.actd.simulation.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.actors.request.GrpcStatus;
 import io.actd.protocol.api.PutRequest;
+import io.actd.requests.GrpcStatus;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.RpcRequest;
 import io.actd.simulation.scheduler.RunQueue;

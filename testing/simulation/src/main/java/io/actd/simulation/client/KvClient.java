@@ -1,16 +1,16 @@
 package io.actd.simulation.client;
 
 import com.google.protobuf.Message;
-import io.actd.actors.request.service.RpcMethods;
-import io.actd.persistence.state.kv.ReadOnlyTxn;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeStreamResponse;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.requests.service.RpcMethods;
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.HostClock;
 import io.actd.simulation.cluster.RpcRequest;
+import io.actd.statemachine.kv.ReadOnlyTxn;
 import io.actd.testkit.check.Operation;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

@@ -2,7 +2,6 @@ package io.actd.simulation.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.actors.request.GrpcStatus;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrantResponse;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
@@ -12,6 +11,7 @@ import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
+import io.actd.requests.GrpcStatus;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

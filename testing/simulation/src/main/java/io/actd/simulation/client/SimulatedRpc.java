@@ -1,6 +1,6 @@
 package io.actd.simulation.client;
 
-import io.actd.actors.request.RpcException;
+import io.actd.requests.RpcException;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.RpcRequest;
 import io.actd.simulation.scheduler.VirtualProcess;

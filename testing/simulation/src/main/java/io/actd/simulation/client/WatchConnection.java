@@ -1,10 +1,10 @@
 package io.actd.simulation.client;
 
 import com.google.protobuf.Message;
-import io.actd.actors.request.RpcException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.requests.RpcException;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.util.concurrent.CompletableFuture;

@@ -1,10 +1,10 @@
 package io.actd.simulation.cluster;
 
 import com.google.protobuf.Message;
-import io.actd.actors.request.RpcMethod;
-import io.actd.actors.request.service.RpcMethods;
-import io.actd.persistence.operation.AuthInfo;
 import io.actd.protocol.PutMetadata;
+import io.actd.requests.RpcMethod;
+import io.actd.requests.service.RpcMethods;
+import io.actd.statemachine.operation.AuthInfo;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;

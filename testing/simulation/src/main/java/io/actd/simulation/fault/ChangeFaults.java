@@ -1,7 +1,6 @@
 package io.actd.simulation.fault;
 
 import io.actd.actors.peer.PeerMessage;
-import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.protocol.wal.ConfChange;
 import io.actd.raft.Entry;
 import io.actd.raft.Message;
@@ -11,6 +10,7 @@ import io.actd.simulation.cluster.SimulatedNetwork;
 import io.actd.simulation.cluster.SimulatedNetwork.Link;
 import io.actd.simulation.fault.Fault.Kind;
 import io.actd.simulation.scheduler.VirtualProcess;
+import io.actd.statemachine.cluster.ConfChanges;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;

@@ -2,7 +2,7 @@ package io.actd.simulation.fault;
 
 import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
-import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberPromoteRequest;

@@ -1,5 +1,0 @@
-/** The operations that hash a password before they change the replicated state (spec auth.md). */
-@NullMarked
-package io.actd.actors.request.auth;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The operations that change or report the members, the leader and the version of the cluster (spec cluster.md). */
-@NullMarked
-package io.actd.actors.request.cluster;
-
-import org.jspecify.annotations.NullMarked;

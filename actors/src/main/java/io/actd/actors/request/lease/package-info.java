@@ -1,5 +1,0 @@
-/** The operations that need the remaining TTL of a lease, which only the leader knows (spec leases.md). */
-@NullMarked
-package io.actd.actors.request.lease;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The operations on one member's store as a whole (spec maintenance.md). */
-@NullMarked
-package io.actd.actors.request.maintenance;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package io.actd.persistence.range;
-
-import io.actd.protocol.api.ResponseHeader;
-
-/** Creates response headers with the serving member's ids and current term (spec H-1). */
-@FunctionalInterface
-public interface ResponseHeaders {
-    ResponseHeader at(long revision);
-}

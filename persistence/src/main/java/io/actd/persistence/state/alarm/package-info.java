@@ -1,5 +1,0 @@
-/** The NOSPACE and CORRUPT alarms (spec MT-1 to MT-8). */
-@NullMarked
-package io.actd.persistence.state.alarm;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The members and the version of the cluster (spec cluster.md). */
-@NullMarked
-package io.actd.persistence.state.cluster;
-
-import org.jspecify.annotations.NullMarked;

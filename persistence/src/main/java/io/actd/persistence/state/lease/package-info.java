@@ -1,5 +1,0 @@
-/** The replicated part of leases: their TTLs and keys (spec leases.md). Only the leader's lessor knows when they expire. */
-@NullMarked
-package io.actd.persistence.state.lease;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** How DNS and health checks reach the keys of their member: through requests of etcd's API, like any other client. */
-@NullMarked
-package io.actd.registry.client;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,66 @@
+package io.actd.requests;
+
+import com.google.protobuf.Message;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.WatchResponse;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Pairs the requests of one stream with their responses for the audit log. A request is paired with the next response;
+ * a watch create request with the next response that has {@code created} set. When the stream closes, the first pending request gets its status;
+ * later ones, which may have taken effect, count as cancelled.
+ */
+final class AuditedStream implements Auditor.Entry {
+    private static final int SMALL_BYTES = 512;
+
+    /** An entry retains its request; {@code bytes} is the size of that request. */
+    private record PendingRequest(Auditor.Entry entry, int bytes) {}
+
+    private final MemoryBudgets.Reservation memory;
+    private final Queue<PendingRequest> pending = new ConcurrentLinkedQueue<>();
+
+    AuditedStream(MemoryBudgets.Share calls) {
+        this.memory = calls.reserve();
+    }
+
+    /** @param entry null if the request is not recorded */
+    void onRequest(Auditor.@Nullable Entry entry, Message request) {
+        if (entry == null) return;
+        pending.add(new PendingRequest(entry, request.getSerializedSize()));
+        EtcdError.TOO_MANY_REQUESTS.throwIf(!resize(request.getSerializedSize()));
+    }
+
+    void onResponse(Message response) {
+        if (response instanceof WatchResponse watch) {
+            if (!watch.getCreated()) return;
+            var rejected = new GrpcStatus(GrpcStatus.CANCELLED, watch.getCancelReason());
+            completeNext(watch.getCanceled() ? rejected : GrpcStatus.OK, response);
+        } else {
+            completeNext(GrpcStatus.OK, response);
+        }
+    }
+
+    private void completeNext(GrpcStatus status, Message response) {
+        var request = pending.poll();
+        if (request == null) return;
+        resize(-request.bytes());
+        request.entry().complete(status, response);
+    }
+
+    /** Small requests are not counted, so that a keep-alive never fails because of other calls. */
+    private synchronized boolean resize(int bytes) {
+        return Math.abs(bytes) < SMALL_BYTES || memory.tryResize(Math.max(0, memory.bytes() + bytes));
+    }
+
+    @Override
+    public void complete(GrpcStatus status, @Nullable Message none) {
+        memory.close();
+        for (var request = pending.poll(); request != null; request = pending.poll()) {
+            request.entry().complete(status, null);
+            status = GrpcStatus.CONTEXT_CANCELED;
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.actd.requests;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Utf8;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.PutMetadata;
+import io.actd.statemachine.operation.AuthInfo;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client of a call, and the metadata that it sent with the request (spec MD-1).
+ *
+ * @param requireLeader {@code hasleader: true} (spec MD-2)
+ * @param apiVersion {@code client-api-version}, one char for each byte; null if absent (spec MD-3)
+ * @param traceParent the client's parent span in W3C Trace Context format; null if absent
+ * @param requestId {@code actd-request-id}, not yet validated; null if absent
+ * @param deadlineNanos the deadline in {@code Clock.clientNanoTime}; 0 if there is none
+ * @param putMetadata asks for a TTL or a sequential key
+ */
+public record Caller(
+        Origin origin,
+        Credentials credentials,
+        boolean requireLeader,
+        @Nullable String apiVersion,
+        @Nullable String traceParent,
+        @Nullable String requestId,
+        long deadlineNanos,
+        PutMetadata putMetadata) {
+    /** The member itself, which has all permissions (spec A-27). */
+    public static final Caller MEMBER = of(new Origin(null, null, null), new Credentials.Trusted(AuthInfo.MEMBER));
+
+    /**
+     * Where a call comes from. Each part is null if the transport does not provide it.
+     *
+     * @param memory the connection's share of the member's memory
+     */
+    public record Origin(
+            @Nullable InetSocketAddress address,
+            @Nullable MemoryBudgets memory,
+            @Nullable Lifetime lifetime) {
+        /** Returns how long the request has waited in the transport's queues. */
+        public long queuedNanos() {
+            return lifetime == null ? 0 : lifetime.queuedNanos;
+        }
+    }
+
+    /**
+     * The end of a call on its transport.
+     *
+     * @param cancelled completes if the client may have gone before there is a response, as after a half-close in HTTP/1
+     * @param closed completes when the response has been sent or the client has certainly gone
+     * @param released completes then too, or earlier if the transport takes over the memory of a stalled response
+     * @param admittedBytes the memory for calls that the transport has just found free for this request. The call takes it once,
+     *     even if another one has been faster
+     * @param queuedNanos how long the request has waited in the transport's queues
+     */
+    public record Lifetime(
+            CompletableFuture<Done> cancelled,
+            CompletableFuture<Done> closed,
+            CompletableFuture<Done> released,
+            AtomicLong admittedBytes,
+            long queuedNanos) {
+        /** Creates the lifetime of a request for which no memory is promised. */
+        public Lifetime(
+                CompletableFuture<Done> cancelled, CompletableFuture<Done> closed, CompletableFuture<Done> released) {
+            this(cancelled, closed, released, new AtomicLong(), 0);
+        }
+
+        /** Returns the same lifetime for a request that has waited this long. */
+        public Lifetime afterQueuing(long nanos) {
+            return nanos == queuedNanos ? this : new Lifetime(cancelled, closed, released, admittedBytes, nanos);
+        }
+    }
+
+    /** What identifies the user. */
+    public sealed interface Credentials {
+        /** What a client has sent with one call. */
+        final class Presented implements Credentials {
+            public final @Nullable String token;
+            final Supplier<@Nullable String> commonName;
+
+            /** Null until the token is verified as a JWT. All steps of the call then use this result, whatever the cache holds. */
+            volatile TokenProvider.@Nullable Verification verification;
+
+            /**
+             * @param token null if absent (spec A-18)
+             * @param commonName supplies the name in the client's certificate, or null if none counts (spec A-20)
+             */
+            public Presented(@Nullable String token, Supplier<@Nullable String> commonName) {
+                this.token = token;
+                this.commonName = commonName;
+            }
+        }
+
+        /** A user whom this process has authenticated, with the permissions that the user has now. */
+        record Trusted(AuthInfo user) implements Credentials {}
+    }
+
+    /** Returns a caller without metadata. */
+    public static Caller of(Origin origin, Credentials credentials) {
+        return new Caller(origin, credentials, false, null, null, null, 0, PutMetadata.NONE);
+    }
+
+    /** Returns a key that is equal for calls on the same connection. The address is not enough, because a Unix socket has none. */
+    public Object connection() {
+        return origin.memory != null ? origin.memory.connection() : Objects.requireNonNullElse(origin.address, "");
+    }
+
+    /** Returns the share of the budget that this call is charged to: its connection's, or else the member's. */
+    public MemoryBudgets.Share memory(MemoryBudgets.Budget budget, MemoryBudgets member) {
+        return Objects.requireNonNullElse(origin.memory, member).of(budget);
+    }
+
+    /** False if the bytes of {@code client-api-version} were not UTF-8 (spec errors.md §1). */
+    public boolean apiVersionIsUtf8() {
+        return apiVersion == null
+                || CharMatcher.ascii().matchesAllOf(apiVersion)
+                || (apiVersion.chars().allMatch(c -> c <= 0xff)
+                        && Utf8.isWellFormed(apiVersion.getBytes(StandardCharsets.ISO_8859_1)));
+    }
+}

@@ -1,0 +1,84 @@
+package io.actd.requests;
+
+import io.actd.protocol.EtcdError;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The final status of a call, as the client sees it.
+ *
+ * @param code the gRPC status code, 0 to 16
+ * @param message not yet percent-encoded
+ * @param retryAfterMillis how long the client should wait before it repeats a request that was not executed; 0 for no hint
+ */
+public record GrpcStatus(int code, String message, long retryAfterMillis) {
+    // The status codes that the API layer produces itself, as gRPC numbers them.
+    public static final int CANCELLED = 1;
+    public static final int UNKNOWN = 2;
+    public static final int INVALID_ARGUMENT = 3;
+    public static final int DEADLINE_EXCEEDED = 4;
+    public static final int NOT_FOUND = 5;
+    public static final int RESOURCE_EXHAUSTED = 8;
+    public static final int UNIMPLEMENTED = 12;
+    public static final int INTERNAL = 13;
+    public static final int UNAUTHENTICATED = 16;
+
+    /** The names of the status codes as grpc-go spells them, indexed by code. */
+    public static final List<String> NAMES = List.of(
+            "OK",
+            "Canceled",
+            "Unknown",
+            "InvalidArgument",
+            "DeadlineExceeded",
+            "NotFound",
+            "AlreadyExists",
+            "PermissionDenied",
+            "ResourceExhausted",
+            "FailedPrecondition",
+            "Aborted",
+            "OutOfRange",
+            "Unimplemented",
+            "Internal",
+            "Unavailable",
+            "DataLoss",
+            "Unauthenticated");
+
+    public static final GrpcStatus OK = new GrpcStatus(0, "");
+    /** The client cancelled the call or disconnected. */
+    public static final GrpcStatus CONTEXT_CANCELED = new GrpcStatus(GrpcStatus.CANCELLED, "context canceled");
+
+    /** Creates a status without a retry hint. */
+    public GrpcStatus(int code, String message) {
+        this(code, message, 0);
+    }
+
+    /** Returns a copy with this retry hint, rounded up to milliseconds. */
+    public GrpcStatus retryAfter(Duration delay) {
+        return new GrpcStatus(code, message, Math.ceilDiv(delay.toNanos(), 1_000_000));
+    }
+
+    /** Returns the name of the code, e.g. {@code InvalidArgument}. */
+    public String name() {
+        return NAMES.get(code);
+    }
+
+    /** Returns the status with the code and text of the error. */
+    public static GrpcStatus of(EtcdError error) {
+        return new GrpcStatus(error.code(), error.text());
+    }
+
+    /** Returns a status with code 12. */
+    public static GrpcStatus unimplemented(String message) {
+        return new GrpcStatus(UNIMPLEMENTED, message);
+    }
+
+    /** Returns a status with code 13. */
+    public static GrpcStatus internal(String message) {
+        return new GrpcStatus(INTERNAL, message);
+    }
+
+    /** Returns INTERNAL for an unexpected server failure. The message reveals only the type of the exception. */
+    public static GrpcStatus unexpected(Throwable failure) {
+        return internal("actd: internal error: " + failure.getClass().getSimpleName());
+    }
+}

@@ -1,0 +1,55 @@
+package io.actd.requests;
+
+import com.google.protobuf.ByteString;
+import io.actd.actors.api.ReadApi;
+import io.actd.actors.api.SpaceShortage;
+import io.actd.protocol.api.AlarmMember;
+import io.actd.protocol.api.AlarmType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member at one moment, for its health and version endpoints and for the headers of errors.
+ *
+ * @param storeId the identity hash of the store, which a snapshot replaces
+ * @param leaderTerm the term in which this member leads; 0 if it does not
+ * @param shortage null unless it is a replica that has run out of space
+ * @param notReadyReason see {@link ReadApi#notReadyReason}
+ * @param quotaPrefixes the prefixes that have a quota, in ascending order
+ * @param clusterVersion such as {@code 3.7.0}; null until it is decided, as is {@code storageVersion}
+ */
+public record MemberInfo(
+        long revision,
+        long compactedRevision,
+        int storeId,
+        long leaderTerm,
+        boolean hasLeader,
+        boolean isManualLearner,
+        @Nullable SpaceShortage shortage,
+        String notReadyReason,
+        boolean isCorrupt,
+        boolean authEnabled,
+        List<AlarmMember> alarms,
+        List<ByteString> quotaPrefixes,
+        @Nullable String clusterVersion,
+        @Nullable String storageVersion) {
+    static MemberInfo of(ReadApi member) {
+        var state = member.state();
+        var status = member.status();
+        return new MemberInfo(
+                state.store().revision(),
+                state.store().compactedRevision(),
+                System.identityHashCode(state.store()),
+                status.isLeader() ? status.term() : 0,
+                status.hasLeader(),
+                member.isManualLearner(),
+                member.shortage(),
+                member.notReadyReason(),
+                state.isCorrupt(),
+                state.auth().enabled(),
+                state.alarms().active(AlarmType.NONE),
+                state.quotas().prefixes(),
+                state.members().clusterVersion(),
+                state.members().storageVersion());
+    }
+}

@@ -1,0 +1,296 @@
+package io.actd.requests;
+
+import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.maintenance.NoSpaceAlarm;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.scheduler.LogAdmission;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.RequestHeader;
+import io.actd.statemachine.CommandPayload;
+import io.actd.statemachine.auth.AuthChecks;
+import io.actd.statemachine.deduplication.RequestFingerprint;
+import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Operation.Cost;
+import io.actd.statemachine.operation.Operation.Priority;
+import io.actd.statemachine.operation.Operation.Work;
+import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.quota.QuotaTable;
+import io.actd.statemachine.range.DeferredResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * Admits valid and authorized commands to the log. Space and heap must be checked here, because applying an entry may not depend
+ * on a member's disk or heap. Thread-safe.
+ */
+final class Proposer {
+    private static final int AUTH_ATTEMPTS = 10;
+
+    private final MemberApi member;
+    private final RequestLimits limits;
+    private final Executor encoding;
+    private final AtomicLong pendingStateBytes = new AtomicLong();
+    private final AtomicLong pendingAuthBytes = new AtomicLong();
+
+    /** Completes when the alarm that is being raised is active. Guarded by this. */
+    private CompletableFuture<?> raisingAlarm = Stages.DONE;
+
+    /** @param encoding builds the entries of retries, to keep that work off the applier */
+    Proposer(MemberApi member, RequestLimits limits, Executor encoding) {
+        this.member = member;
+        this.limits = limits;
+        this.encoding = encoding;
+    }
+
+    CompletableFuture<ResponseBody> propose(Command command, Call call) {
+        boolean bulk = call.policy.priority() == Priority.BULK;
+        var estimate = bulk ? Cost.PAGE : command.cost(call.state());
+        long bytes = Math.max(command.request().getSerializedSize(), estimate.spaceBytes());
+        var log = call.processor().scheduler().log();
+        boolean isLong = estimate.work() != Work.LOOKUP;
+        return log.admit(call, bytes, isLong, permit -> {
+            var proposal = new Proposal(command, call, permit, 1);
+            if (!isLong) return proposal.admit();
+            return call.processor().schedule(call, Work.PAGE, () -> {
+                command.requireBoundedWork(call.state());
+                return proposal.admit();
+            });
+        });
+    }
+
+    /** Spec L-1. */
+    private long newLeaseId() {
+        long id = member.nextRequestId() & Long.MAX_VALUE;
+        return id == 0 ? newLeaseId() : id;
+    }
+
+    private long freeHeapBytes(Cost cost) {
+        var share = member.memory().of(cost.budget());
+        return share.limitBytes() - share.usedBytes();
+    }
+
+    private boolean exceedsHeap(Cost cost) {
+        return cost.heapBytes() > 0 && cost.heapBytes() > freeHeapBytes(cost);
+    }
+
+    private AtomicLong pendingBytes(Cost cost) {
+        return cost.budget() == Budget.STATE ? pendingStateBytes : pendingAuthBytes;
+    }
+
+    private synchronized CompletableFuture<?> raiseAlarm(Cost cost) {
+        if (raisingAlarm.isDone() && !member.state().alarms().any(AlarmType.NOSPACE)) {
+            if (exceedsHeap(cost)) NoSpaceAlarm.logHeapFull(member);
+            var raised = new CompletableFuture<Outcome>();
+            raisingAlarm = raised;
+            member.propose(NoSpaceAlarm.of(member, member), raised::complete);
+        }
+        return raisingAlarm;
+    }
+
+    /** One attempt to get a command applied. */
+    private final class Proposal implements ResponseCallback {
+        private final Command asSent;
+        private final Command command;
+        private final Call call;
+        private final LogAdmission.Permit permit;
+        private final int attempt;
+        private final InternalRaftRequest entry;
+        private final CompletableFuture<ResponseBody> response = new CompletableFuture<>();
+        private Cost cost = Cost.LOOKUP;
+
+        /** The time that the applier spent on the command, even if it rejected it; -1 until then. */
+        private long applyNanos = -1;
+
+        Proposal(Command asSent, Call call, LogAdmission.Permit permit, int attempt) {
+            this.permit = permit;
+            this.asSent = asSent;
+            this.command =
+                    asSent.withLease(Proposer.this::newLeaseId, member.state().minLeaseTtlSeconds());
+            this.call = call;
+            this.attempt = attempt;
+            var user = call.permissions().identity();
+            var built = InternalRaftRequest.newBuilder()
+                    .setHeader(RequestHeader.newBuilder()
+                            .setID(member.nextRequestId())
+                            .setUsername(user.user())
+                            .setAuthRevision(user.authRevision()))
+                    .setUnixMillis(member.state().proposalMillis());
+            command.encode(built);
+            var defaults = member.state().quotas().defaults();
+            if (defaults != null) built.setQuotaDefaults(defaults);
+            if ((built.hasLeaseGrant() || built.hasPutOptions())
+                    && member.state().members().allows(Feature.TENANT_QUOTAS))
+                built.setClientHash(call.client().toString().hashCode());
+            var id = call.requestId();
+            if (id != null)
+                built.setClientRequestId(RequestFingerprint.of(id, asSent).toBytes());
+            this.entry = built.build();
+            // The fields that only actd adds do not count, so that the limit admits the same requests as in etcd.
+            EtcdError.REQUEST_TOO_LARGE.throwIf(entry.getSerializedSize() > limits.maxRequestBytes()
+                    && built.clearUnixMillis()
+                                    .clearClientHash()
+                                    .clearClientRequestId()
+                                    .clearPutOptions()
+                                    .clearQuotaDefaults()
+                                    .build()
+                                    .getSerializedSize()
+                            > limits.maxRequestBytes());
+        }
+
+        /**
+         * Keeps what NOSPACE blocks out of the log, where it would use up the remaining space (spec MT-7). A lagging member does so
+         * until it has applied the end of the alarm.
+         */
+        CompletableFuture<ResponseBody> admit() {
+            if (isBlocked())
+                return entry.getClientRequestId().isEmpty()
+                        ? noSpace()
+                        : unlessRetry(() -> isBlocked() ? noSpace() : admit());
+            try {
+                cost = command.cost(call.state());
+            } catch (RequestException e) {
+                // A retry may conflict with its own first attempt, so the applier must judge it.
+                // Only a future revision could let it succeed there, without its cost.
+                if (entry.getClientRequestId().isEmpty() || e.error() == EtcdError.FUTURE_REVISION) throw e;
+            }
+            EtcdError.AUTH_STORE_FULL.throwIf(cost.budget() == Budget.AUTH && exceedsHeap(cost));
+            return fits() ? submit() : unlessRetry(() -> fits() ? submit() : rejectForSpace());
+        }
+
+        private boolean isBlocked() {
+            return member.state().alarms().check(call.policy.blockedBy()) == EtcdError.NO_SPACE;
+        }
+
+        private boolean fits() {
+            return !exceedsHeap(cost) && !member.state().exceedsQuota(cost.spaceBytes());
+        }
+
+        /** A retry of an applied command needs nothing. Catches up first, so that no rejection is based on a stale state. */
+        private CompletableFuture<ResponseBody> unlessRetry(Supplier<CompletableFuture<ResponseBody>> reject) {
+
+            return Stages.after(call.awaitReadIndex(Operation.Consistency.REPLICATED), () -> {
+                if (!member.state().requests().hasResult(entry)) return reject.get();
+                cost = Cost.LOOKUP;
+                return submit();
+            });
+        }
+
+        /**
+         * The alarm stops everybody, so only a command that would otherwise succeed raises it. A bulk command or that of a
+         * tenant never does: it may fail while there is ample space for others. Nor does a replica. Any other client that sees
+         * the error also finds the alarm (spec MT-6).
+         */
+        private CompletableFuture<ResponseBody> rejectForSpace() {
+            permit.release(false, 0);
+            return call.processor().schedule(call, Work.PAGE, () -> {
+                RequestException.throwIfError(member.state().alarms().check(call.policy.blockedBy()));
+                var caller = call.processor()
+                        .authenticator
+                        .permissions(call.caller(), false, AuthChecks.Mode.FULL, call::onIdentified);
+                if (caller.auth().enabled()) command.authorize(caller, call.state());
+                boolean ofTenant = member.state().read(state -> {
+                    var limited = QuotaTable.of(state).limit(state, entry);
+                    command.evaluate(limited, caller);
+                    return limited.commandQuota().isTenant();
+                });
+                var alarm = ofTenant || member.isReplica() || call.policy.priority() == Priority.BULK
+                        ? Stages.DONE
+                        : raiseAlarm(cost);
+                return Stages.after(alarm, this::noSpace);
+            });
+        }
+
+        private CompletableFuture<ResponseBody> noSpace() {
+            return CompletableFuture.failedFuture(new RequestException(EtcdError.NO_SPACE));
+        }
+
+        /** All members propose at the same time, so each may use only its part of the free heap. */
+        private CompletableFuture<ResponseBody> submit() {
+            long before = pendingBytes(cost).getAndAdd(cost.heapBytes());
+            int members = member.state().members().all().size();
+            var trace = call.root.trace;
+            if (trace != null) trace.onProposed(entry.getHeader().getID());
+            if (cost.heapBytes() > 0 && before > 0 && (before + cost.heapBytes()) * members > freeHeapBytes(cost))
+                complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+            else if (call.term == 0) member.propose(CommandPayload.of(entry), this);
+            else member.proposeInTerm(call.term, CommandPayload.of(entry), this);
+            return response;
+        }
+
+        /**
+         * Any change to users or roles that precedes the command in the log makes it fail without effect (spec A-24). It is then
+         * proposed again if the caller still has the permission.
+         */
+        @Override
+        public void complete(Outcome outcome) {
+            leaveLog();
+            switch (outcome) {
+                case Outcome.Success(var message) -> response.complete(call.body(message));
+                case Outcome.Failure(var error, var detail) -> {
+                    if (error == EtcdError.AUTH_OLD_REVISION
+                            && attempt < AUTH_ATTEMPTS
+                            && !entry.getHeader().getUsername().isEmpty()) retry();
+                    else response.completeExceptionally(new RequestException(error, detail));
+                }
+            }
+        }
+
+        @Override
+        public void onApplied(long nanos) {
+            applyNanos = nanos;
+        }
+
+        private void leaveLog() {
+            pendingBytes(cost).addAndGet(-cost.heapBytes());
+            boolean applied = applyNanos >= 0;
+            // A very long command times out while it is being applied.
+            long nanos = applied ? applyNanos : member.state().applyingNanos();
+            call.times().add(CallTimes.Phase.LOG, permit.release(applied, nanos));
+        }
+
+        private void retry() {
+            Stages.on(encoding, () -> {
+                        var again = new Proposal(asSent, call, permit, attempt + 1);
+                        again.cost = cost;
+                        return again.submit();
+                    })
+                    .handle((body, failure) ->
+                            failure == null ? response.complete(body) : response.completeExceptionally(failure));
+        }
+
+        /** Opens the response on the applier's thread, before a compaction can follow, and reads the store on another one. */
+        @Override
+        public Runnable prepare(DeferredResponse deferred) {
+            leaveLog();
+            var cached = deferred.readIfCached();
+            if (cached != null && !ReplyMemory.isNeeded(call, cached.getSerializedSize()))
+                return () -> response.complete(call.body(cached));
+            var work = Work.of(deferred);
+            var memory = new ReplyMemory(call);
+            Supplier<CompletableFuture<ResponseBody>> read;
+            if (deferred.isSmall()) {
+                var reader = deferred.open(MemoryBudgets.unlimited().reserve()); // the message outlives the reader
+                read = () -> memory.run(work, () -> memory.read(deferred.estimatedBytes(), reader::readAll))
+                        .whenComplete((body, failure) -> reader.close());
+            } else {
+                var reader = deferred.open(memory.reservation());
+                read = () -> memory.stream(reader, work);
+            }
+            return () -> Stages.on(call.executor(work), read)
+                    .handle((body, failure) -> failure == null
+                            ? response.complete(body)
+                            : response.completeExceptionally(
+                                    call.responseErrors().apply(failure)));
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.actd.requests;
+
+import com.google.protobuf.Message;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.protocol.EtcdError;
+import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.range.ResponseReader;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/** The memory for one response. A step that finds too little of it is repeated when there is enough. For one step at a time. */
+public final class ReplyMemory {
+    /** A pending call takes at least this much, so a response that is no larger needs no reservation. */
+    private static final int CALL_BYTES = 1024;
+
+    private final Call call;
+    private final MemoryBudgets.Reservation reservation;
+    private final AtomicLong deniedBytes;
+
+    /** Reserves nothing yet. */
+    public ReplyMemory(Call call) {
+        this.call = call;
+        this.deniedBytes = new AtomicLong();
+        this.reservation = call.memory(Budget.REPLIES).reserve(deniedBytes::set);
+    }
+
+    /** Returns the reservation that the steps grow. The result of a successful step owns it. */
+    public MemoryBudgets.Reservation reservation() {
+        return reservation;
+    }
+
+    /**
+     * Runs a step on this thread. If it throws because the reservation was denied, the call waits for that memory without holding any,
+     * and repeats the step on the pool for {@code work}. After any other failure the reservation is closed.
+     */
+    public <T> CompletableFuture<T> run(Operation.Work work, Supplier<T> step) {
+        boolean repeated = reservation.bytes() > 0;
+        deniedBytes.set(0);
+        try {
+            return CompletableFuture.completedFuture(step.get());
+        } catch (RuntimeException | StackOverflowError e) {
+            long denied = deniedBytes.get();
+            long maxBytes = reservation.limitBytes() / 4 * 3;
+            if (denied == 0 || (repeated && denied > maxBytes)) {
+                reservation.close();
+                return CompletableFuture.failedFuture(e);
+            }
+            // A sort learns its size only as it reads, so it asks for more each time.
+            long wanted = repeated ? Math.min(2 * denied, maxBytes) : denied;
+            reservation.tryResize(0);
+            return call.processor()
+                    .scheduler()
+                    .replies()
+                    .await(call, call.memory(Budget.REPLIES), () -> reservation.tryResize(wanted))
+                    .thenCompose(reserved -> Stages.on(call.executor(work), () -> run(work, step)));
+        }
+    }
+
+    /**
+     * Returns whether a response in memory needs a reservation. A short one is left to its connection, unless the connections could
+     * not hold one of its size for each pending call.
+     */
+    static boolean isNeeded(Call call, long bytes) {
+        if (bytes <= CALL_BYTES || call.root != call) return false;
+        var member = call.member().memory();
+        var connections = member.of(Budget.CONNECTIONS);
+        long pendingCalls = member.of(Budget.CALLS).usedBytes() / CALL_BYTES;
+        return bytes > MessageBody.UNCOUNTED_BYTES
+                || connections.usedBytes() + pendingCalls * bytes > connections.limitBytes() / 4;
+    }
+
+    /** A step that reserves memory for a response of about this size, with room for JSON's base64, and then reads it. */
+    ResponseBody read(long bytes, Supplier<Message> response) {
+        EtcdError.TOO_MANY_REQUESTS.throwIf(isNeeded(call, bytes) && !reservation.tryGrowTo(bytes + bytes / 3));
+        return new MessageBody(response.get(), reservation);
+    }
+
+    /** Runs the step that measures a large response. Takes ownership of the reader, which must have this reservation. */
+    CompletableFuture<ResponseBody> stream(ResponseReader reader, Operation.Work work) {
+        return run(work, () -> StoredBody.of(reader, call)).whenComplete((body, failure) -> {
+            if (failure != null) reader.close();
+        });
+    }
+}

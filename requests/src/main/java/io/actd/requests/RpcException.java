@@ -1,0 +1,85 @@
+package io.actd.requests;
+
+import io.actd.actors.scheduler.OverloadException;
+import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
+import java.io.Serial;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Fails a call with a status. Has no stack trace, because it is meant for the client, not the operator. */
+public final class RpcException extends RuntimeException {
+    @Serial
+    private static final long serialVersionUID = 1L;
+
+    private static final Logger log = LoggerFactory.getLogger(RpcException.class);
+
+    private final transient GrpcStatus status;
+
+    /**
+     * @param status sent to the client unchanged
+     */
+    public RpcException(GrpcStatus status) {
+        super(status.message(), null, false, false);
+        this.status = status;
+    }
+
+    /** Uses the code and text of the error. */
+    public RpcException(EtcdError error) {
+        this(GrpcStatus.of(error));
+    }
+
+    /** Returns the error for a request that was not executed, because there is no memory even to queue it. */
+    public static RpcException noMemory() {
+        return new RpcException(EtcdError.TOO_MANY_REQUESTS).retryAfter(Duration.ofMillis(500));
+    }
+
+    /** Maps a failure to the status that the client receives. Unexpected failures are logged. */
+    public static RpcException of(Throwable failure) {
+        return switch (failure) {
+            case RpcException known -> known;
+            case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
+            case RequestException rejected ->
+                new RpcException(
+                        new GrpcStatus(rejected.error().code(), Objects.requireNonNull(rejected.getMessage())));
+            case OverloadException overload ->
+                new RpcException(EtcdError.TOO_MANY_REQUESTS).retryAfter(overload.retryAfter());
+            case ReadCompactedException compacted -> new RpcException(EtcdError.COMPACTED);
+            case BackendClosedException closed -> new RpcException(EtcdError.STOPPED);
+            default -> {
+                log.error("failed to serve RPC", failure);
+                yield new RpcException(GrpcStatus.unexpected(failure));
+            }
+        };
+    }
+
+    /** Returns the status that the client receives. */
+    public GrpcStatus status() {
+        return status;
+    }
+
+    /** Returns whether this is the error, without a detail. */
+    public boolean is(EtcdError error) {
+        return status.code() == error.code() && status.message().equals(error.text());
+    }
+
+    /** Returns the same error with a hint when to retry. */
+    public RpcException retryAfter(Duration delay) {
+        return new RpcException(status.retryAfter(delay));
+    }
+
+    /** Returns the error as etcd's Lock and Election services report it: its text with the code UNKNOWN (spec E0.6). */
+    public RpcException asLockError() {
+        boolean keepsCode = is(EtcdError.DEADLINE_EXCEEDED)
+                || is(EtcdError.STORE_CORRUPT)
+                || status.message().startsWith("actd:");
+        return keepsCode
+                ? this
+                : new RpcException(new GrpcStatus(GrpcStatus.UNKNOWN, status.message(), status.retryAfterMillis()));
+    }
+}

@@ -1,0 +1,77 @@
+package io.actd.requests;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.statemachine.operation.Operation;
+import java.util.function.BiFunction;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A method of a {@code .proto} file, with the operation that serves each of its requests.
+ *
+ * @param prototype the default instance of the request
+ * @param operation throws {@link io.actd.protocol.RequestException} if the caller's metadata is malformed
+ * @param handler serves a stream of requests; null if the method takes a single one
+ */
+public record RpcMethod<Q extends Message>(
+        MethodDescriptor descriptor,
+        Q prototype,
+        BiFunction<Q, Caller, Operation> operation,
+        @Nullable Handler<Q> handler) {
+    /** Serves a bidirectional stream. It passes each request to {@link Call#execute} or {@link Call#authorize}. */
+    @FunctionalInterface
+    public interface Handler<Q> {
+        Flow<Q, ResponseBody, NotUsed> serve(Call call);
+    }
+
+    /** Returns the method with this name in the file that defines the request. */
+    public static <Q extends Message> RpcMethod<Q> of(
+            String name, Q prototype, BiFunction<Q, Caller, Operation> operation) {
+        var type = prototype.getDescriptorForType();
+        var descriptor = type.getFile().getServices().stream()
+                .flatMap(service -> service.getMethods().stream())
+                .filter(method ->
+                        method.getName().equals(name) && method.getInputType().equals(type))
+                .findAny()
+                .orElseThrow(() -> new IllegalArgumentException("no method " + name + " takes " + type.getName()));
+        return new RpcMethod<>(descriptor, prototype, operation, null);
+    }
+
+    /** Returns a copy that serves a stream of requests. */
+    public RpcMethod<Q> with(Handler<Q> streams) {
+        return new RpcMethod<>(descriptor, prototype, operation, streams);
+    }
+
+    /** Returns the parser for requests. It drops unknown fields, which take many times their size and would be replicated. */
+    @SuppressWarnings("unchecked") // a message's parser has the type of the message
+    public Parser<Q> parser() {
+        return DiscardUnknownFieldsParser.wrap((Parser<Q>) prototype.getParserForType());
+    }
+
+    /** Returns whether one message of the response stream can be too large for memory, as the events of a revision can. */
+    public boolean hasLargeMessages() {
+        return descriptor.getOutputType().equals(WatchResponse.getDescriptor());
+    }
+
+    /** Returns the wire encoding of a response stream. */
+    public Source<org.apache.pekko.util.ByteString, NotUsed> encode(
+            Source<ResponseBody, NotUsed> responses, ResponseFormat format) {
+        // flatMapConcat prefetches one response, and drops it if the call fails.
+        return hasLargeMessages()
+                ? responses.flatMapConcat(response -> response.chunks(format))
+                : responses.map(response -> format.message(response.message()));
+    }
+
+    /** Like {@link #encode}, but tells where each message begins and how long it is. */
+    public Source<MessagePart, NotUsed> encodeParts(Source<ResponseBody, NotUsed> responses, ResponseFormat format) {
+        return hasLargeMessages()
+                ? responses.flatMapConcat(response -> response.parts(format))
+                : responses.map(response -> MessagePart.whole(format.message(response.message())));
+    }
+}

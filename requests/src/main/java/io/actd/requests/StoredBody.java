@@ -1,0 +1,102 @@
+package io.actd.requests;
+
+import com.google.protobuf.Message;
+import io.actd.persistence.mvcc.Encoding;
+import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.range.ResponseReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The response to a unary call, read from the store while it is sent.
+ *
+ * @param errors maps a failure to read to the client's error
+ */
+record StoredBody(
+        ResponseReader reader,
+        int sizeBytes,
+        Runnable release,
+        Executor reads,
+        Function<Throwable, RpcException> errors)
+        implements ResponseBody {
+    private static final int CHUNKS_PER_TASK = 3;
+
+    /** Measures the response, reserves the memory for its chunks, and then takes ownership of the reader. Blocking I/O. */
+    static ResponseBody of(ResponseReader reader, Call call) {
+        long size = reader.prepare();
+        if (size > Integer.MAX_VALUE) {
+            var text = "grpc: trying to send message larger than max (" + size + " vs. " + Integer.MAX_VALUE + ")";
+            throw new RpcException(new GrpcStatus(GrpcStatus.RESOURCE_EXHAUSTED, text));
+        }
+        return new StoredBody(
+                reader,
+                (int) size,
+                new Release(reader::close),
+                call.executor(Operation.Work.CHUNK),
+                call.responseErrors());
+    }
+
+    @Override
+    public Message message() {
+        return reader.skeleton();
+    }
+
+    @Override
+    public boolean isStreamed() {
+        return true;
+    }
+
+    @Override
+    public Source<ByteString, NotUsed> chunks(ResponseFormat format) {
+        var encoder = format.transcoder(message().getDescriptorForType(), sizeBytes);
+        var cursor = new PullSource.Cursor<ByteString>(
+                () -> {
+                    var chunk = reader.next();
+                    return chunk == null ? null : ByteString.fromArrayUnsafe(encoder.apply(chunk.toByteArray()));
+                },
+                release);
+        return PullSource.of(() -> CompletableFuture.completedFuture(cursor), reads)
+                .filter(ByteString::nonEmpty)
+                .mapError(RuntimeException.class, errors::apply);
+    }
+
+    /** Copies each record once, from the cache to the connection. */
+    @Override
+    public Source<Void, NotUsed> writeTo(ResponseSink sink, ResponseFormat format) {
+        var framer = format.transcoder(message().getDescriptorForType(), sizeBytes);
+        var cursor = new PullSource.Cursor<CompletionStage<Void>>(
+                () -> {
+                    for (int count = 1; ; count++) {
+                        var chunk = reader.next();
+                        if (chunk == null) return null;
+                        var written =
+                                sink.write(Encoding.concat(List.of(Encoding.of(framer.apply(new byte[0])), chunk)));
+                        if (count == CHUNKS_PER_TASK || !written.isDone()) return written;
+                    }
+                },
+                release);
+        return PullSource.of(() -> CompletableFuture.completedFuture(cursor), reads)
+                .mapAsync(1, written -> written)
+                .mapError(RuntimeException.class, errors::apply);
+    }
+
+    @Override
+    public Message readAll() {
+        var bytes = ByteBuffer.allocate(sizeBytes);
+        for (var chunk = reader.next(); chunk != null; chunk = reader.next()) chunk.writeTo(bytes);
+        try {
+            return message().getParserForType().parseFrom(bytes.array());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.actd.requests;
+
+import io.actd.protocol.EtcdError;
+import java.util.function.Consumer;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.stage.AbstractInOutHandler;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+
+/** The last stage of every response stream. It ends the call with the stream, and fails the stream with the call. */
+final class StreamLifecycle extends GraphStage<FlowShape<ResponseBody, ResponseBody>> {
+    private final Inlet<ResponseBody> in = Inlet.create("StreamLifecycle.in");
+    private final Outlet<ResponseBody> out = Outlet.create("StreamLifecycle.out");
+    private final FlowShape<ResponseBody, ResponseBody> shape = FlowShape.of(in, out);
+    private final Call call;
+    private final Consumer<ResponseBody> onResponse;
+
+    StreamLifecycle(Call call, Consumer<ResponseBody> onResponse) {
+        this.call = call;
+        this.onResponse = onResponse;
+    }
+
+    @Override
+    public FlowShape<ResponseBody, ResponseBody> shape() {
+        return shape;
+    }
+
+    @Override
+    public GraphStageLogic createLogic(Attributes attributes) {
+        return new Logic();
+    }
+
+    private final class Logic extends GraphStageLogic {
+        Logic() {
+            super(shape);
+            var handler = new AbstractInOutHandler() {
+
+                @Override
+                public void onPush() {
+                    var response = grab(in);
+                    if (call.member().state().isCorrupt()) {
+                        onUpstreamFailure(new RpcException(EtcdError.STORE_CORRUPT));
+                        return;
+                    }
+                    onResponse.accept(response);
+                    push(out, response);
+                }
+
+                @Override
+                public void onPull() {
+                    pull(in);
+                }
+
+                @Override
+                public void onUpstreamFinish() {
+                    call.outcome.complete(null);
+                    completeStage();
+                }
+
+                @Override
+                public void onUpstreamFailure(Throwable failure) {
+                    var error = RpcException.of(failure);
+                    call.fail(error);
+                    failStage(error);
+                }
+            };
+            setHandler(in, handler);
+            setHandler(out, handler);
+        }
+
+        @Override
+        public void preStart() {
+            AsyncCallback<Throwable> fail = createAsyncCallback(this::failStage);
+            call.outcome.handle((none, failure) -> {
+                if (failure != null) fail.invoke(failure);
+                return null;
+            });
+            call.startTimers();
+            if (!(call.operation instanceof StreamOperation stream) || stream.isEndless())
+                call.processor().failOnStop(call);
+        }
+
+        @Override
+        public void postStop() {
+            call.fail(new RpcException(GrpcStatus.CONTEXT_CANCELED));
+        }
+    }
+}

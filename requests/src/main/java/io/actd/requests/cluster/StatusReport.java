@@ -1,0 +1,135 @@
+package io.actd.requests.cluster;
+
+import com.google.common.collect.Lists;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.membership.StatusExchange;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.RequestId;
+import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.StatusRequest;
+import io.actd.protocol.api.StatusResponse;
+import io.actd.protocol.extension.ClusterStatusRequest;
+import io.actd.protocol.extension.ClusterStatusResponse;
+import io.actd.protocol.extension.MemberStatus;
+import io.actd.requests.Call;
+import io.actd.requests.Caller;
+import io.actd.requests.Procedure;
+import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.State;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A report for any authenticated user, which needs neither a leader nor a quorum. */
+public interface StatusReport extends Procedure {
+    @Override
+    default void validate(RequestLimits limits) {}
+
+    @Override
+    default void authorize(Permissions caller, State state) {
+        caller.requireUser();
+    }
+
+    @Override
+    default Cost cost(State state) {
+        return Cost.LOOKUP;
+    }
+
+    /**
+     * Status (spec MT-9, MT-10).
+     *
+     * @param asksForRequestIds see {@link RequestId#SUPPORTED_SUFFIX}
+     */
+    record OfMember(StatusRequest request, boolean asksForRequestIds) implements StatusReport {
+        /** Returns the operation for a client's request. */
+        public static Operation of(StatusRequest request, Caller caller) {
+            return new OfMember(request, caller.requestId() != null);
+        }
+
+        @Override
+        public Policy policy() {
+            var feature = asksForRequestIds ? Feature.EXTENSIONS : Feature.ETCD;
+            return Policy.read(Priority.STATUS, AuditKind.ADMIN, feature, Consistency.SERIALIZABLE, ServedBy.ALL);
+        }
+
+        @Override
+        public CompletionStage<StatusResponse> execute(Call call) {
+            var settings = call.processor().settings();
+            var state = call.member().state();
+            var raft = call.member().status();
+            var response = StatusResponse.newBuilder()
+                    .setHeader(call.state().header())
+                    .setVersion(settings.serverVersion())
+                    .setDbSize(state.maintenance().dbSizeBytes())
+                    .setDbSizeInUse(state.maintenance().dbSizeInUseBytes())
+                    .setDbSizeQuota(Math.max(0, settings.limits().quotaBytes()))
+                    .setLeader(raft.leader())
+                    .setRaftIndex(raft.commitIndex())
+                    .setRaftTerm(raft.term())
+                    .setRaftAppliedIndex(state.appliedIndex())
+                    .setIsLearner(call.member().isLearner())
+                    .setDowngradeInfo(state.members().downgradeInfo());
+            var storage = state.members().storageVersion();
+            if (storage != null)
+                response.setStorageVersion(storage + (asksForRequestIds ? RequestId.SUPPORTED_SUFFIX : ""));
+            if (!raft.hasLeader()) response.addErrors(EtcdError.NO_LEADER.text());
+            var error = call.member().serviceError();
+            if (error != null) response.addErrors(error.text());
+            for (var alarm : state.alarms().active(AlarmType.NONE)) {
+                long id = alarm.getMemberID();
+                response.addErrors(
+                        (id == 0 ? "" : "memberID:" + Long.toUnsignedString(id) + " ") + "alarm:" + alarm.getAlarm());
+            }
+            return CompletableFuture.completedFuture(response.build());
+        }
+    }
+
+    /** ClusterStatus: all members, as this one sees them. */
+    record OfCluster(ClusterStatusRequest request) implements StatusReport {
+
+        @Override
+        public Policy policy() {
+            return Policy.read(Priority.STATUS, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+        }
+
+        @Override
+        public CompletionStage<ClusterStatusResponse> execute(Call call) {
+            return call.member()
+                    .statuses()
+                    .thenApply(all -> withLocalState(
+                            ClusterStatusResponse.newBuilder()
+                                    .addAllMembers(
+                                            Lists.transform(all, status -> withLocalView(status, call.member()))),
+                            call));
+        }
+
+        private static MemberStatus withLocalView(MemberStatus status, MemberApi self) {
+            long id = status.getMember().getID();
+            var result = status.toBuilder();
+            if (!StatusExchange.hasResponded(status))
+                result.setZone(self.state().members().managed().zoneOf(id));
+            var pekko = self.reachability();
+            if (pekko.joined()) result.setPekkoState(id == self.memberId() ? "Up" : pekko.stateOf(id));
+            return result.build();
+        }
+
+        private static ClusterStatusResponse withLocalState(ClusterStatusResponse.Builder response, Call call) {
+            var settings = call.processor().settings();
+            var state = call.member().state();
+            if (state.members().managed().isEnabled())
+                response.setManaged(state.members().managed().get().toBuilder().clearZones());
+
+            return response.setHeader(call.state().header())
+                    .setLeader(call.member().status().leader())
+                    .addAllAlarms(state.alarms().active(AlarmType.NONE))
+                    .setKeys(state.store().keyCount())
+                    .setDbSize(state.maintenance().dbSizeBytes())
+                    .setDbSizeQuota(Math.max(0, settings.limits().quotaBytes()))
+                    .setStarting(!call.member().events().isCaughtUp())
+                    .setServicePrefix(settings.servicePrefix().toStringUtf8())
+                    .build();
+        }
+    }
+}

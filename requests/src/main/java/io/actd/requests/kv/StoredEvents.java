@@ -1,0 +1,130 @@
+package io.actd.requests.kv;
+
+import com.google.common.cache.CacheBuilder;
+import com.google.protobuf.Message;
+import io.actd.actors.watch.DeferredWatchResponse;
+import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.protocol.EtcdError;
+import io.actd.requests.Call;
+import io.actd.requests.ResponseBody;
+import io.actd.requests.ResponseFormat;
+import io.actd.requests.RpcException;
+import io.actd.requests.Shared;
+import io.actd.statemachine.operation.Operation;
+import java.lang.ref.SoftReference;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A large watch response, which is read from the store and handed to its connection in parts of {@link #CHUNK_BYTES}.
+ *
+ * <p>A client that stops reading a {@link DeferredWatchResponse} holds one part, even in the middle of a large value: the encoded event
+ * is only softly reachable, and is read again if the garbage collector has cleared it. Streams that send the same event at the same
+ * time share its encoding.
+ */
+record StoredEvents(DeferredWatchResponse response, Call call) implements ResponseBody {
+    private record EventId(ResponseFormat encoding, long revision, int sub, boolean hasPrevKv) {}
+
+    private static final Shared<Map<EventId, byte[]>> LARGE_EVENTS = new Shared<>(processor ->
+            CacheBuilder.newBuilder().weakValues().<EventId, byte[]>build().asMap());
+
+    @Override
+    public Message message() {
+        return response.head();
+    }
+
+    @Override
+    public int sizeBytes() {
+        return Math.toIntExact(response.sizeBytes());
+    }
+
+    @Override
+    public boolean isStreamed() {
+        return true;
+    }
+
+    @Override
+    public Message readAll() {
+        return response.readAll();
+    }
+
+    @Override
+    public Source<ByteString, NotUsed> chunks(ResponseFormat format) {
+        return Source.unfoldAsync(
+                new Cursor(format),
+                cursor -> CompletableFuture.supplyAsync(
+                        () -> Optional.ofNullable(cursor.next()).map(part -> Pair.create(cursor, part)),
+                        call.executor(Operation.Work.CHUNK)));
+    }
+
+    /** How far one response is sent. One thread at a time. */
+    private final class Cursor {
+
+        private final ResponseFormat encoding;
+        /** The bytes that precede the next chunk. */
+        private ByteString prefix;
+
+        private int position;
+        private int nextPosition;
+        /** The encoding of the chunk at {@link #position}, and how much of it is sent. */
+        private SoftReference<byte[]> encoded = new SoftReference<>(null);
+
+        private int offset;
+
+        Cursor(ResponseFormat encoding) {
+            this.encoding = encoding;
+            this.prefix = encoding.begin(response.head(), sizeBytes());
+            this.position = response.start();
+        }
+
+        /** The next part; null at the end. Blocking I/O. */
+        @Nullable
+        ByteString next() {
+            byte[] bytes = encoded.get();
+            while (bytes == null && position != DeferredWatchResponse.END) bytes = read();
+            if (bytes == null) return null;
+            int length = Math.min(CHUNK_BYTES, bytes.length - offset);
+            var part = ByteString.fromArray(bytes, offset, length);
+            if (offset == 0) part = prefix.concat(part);
+            offset += length;
+            if (offset < bytes.length) return part;
+            prefix = encoding.separator();
+            position = nextPosition;
+            offset = 0;
+            encoded.clear();
+            return position == DeferredWatchResponse.END ? part.concat(encoding.end()) : part;
+        }
+
+        /** Returns null if the chunk has no event, in which case it is skipped. The last chunk always has one. */
+        private byte @Nullable [] read() {
+            DeferredWatchResponse.Chunk chunk;
+            try {
+                chunk = response.read(position, CHUNK_BYTES);
+            } catch (ReadCompactedException | BackendClosedException e) {
+                throw new RpcException(EtcdError.WATCH_INTERRUPTED);
+            }
+            nextPosition = chunk.next();
+            if (chunk.events().isEmpty()) {
+                position = nextPosition;
+                return null;
+            }
+            byte[] bytes = encode(chunk);
+            encoded = new SoftReference<>(bytes);
+            return bytes;
+        }
+
+        private byte[] encode(DeferredWatchResponse.Chunk chunk) {
+            var first = chunk.events().getFirst();
+            if (first.getSerializedSize() <= CHUNK_BYTES) return encoding.events(chunk.events());
+            var id = new EventId(encoding, first.getKv().getModRevision(), chunk.sub(), first.hasPrevKv());
+            return LARGE_EVENTS.get(call).computeIfAbsent(id, same -> encoding.events(chunk.events()));
+        }
+    }
+}

@@ -1,0 +1,265 @@
+package io.actd.requests.kv;
+
+import io.actd.actors.scheduler.Client;
+import io.actd.actors.watch.DeferredWatchResponse;
+import io.actd.actors.watch.WatchHub;
+import io.actd.actors.watch.WatchResponseSink;
+import io.actd.actors.watch.WatchStream;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.requests.Call;
+import io.actd.requests.Limit;
+import io.actd.requests.ResponseBody;
+import io.actd.requests.RoleLimits;
+import io.actd.requests.RpcException;
+import io.actd.statemachine.operation.Operation;
+import java.util.ArrayDeque;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.stage.AbstractInOutHandler;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects one Watch RPC to its stream actor. Requests go in, with a bounded number unacknowledged. Responses come out
+ * one batch at a time, so the actor learns how fast the client reads (spec W-32).
+ *
+ * <p>The stream and each watch are charged to the caller's memory for watchers, a watch from the arrival of
+ * its request until it is cancelled.
+ *
+ * <p>The client's half-close does not close the stream (spec W-34). However the RPC terminates, the actor receives
+ * {@link WatchStream.Closed} once, even if it is created only afterwards.
+ */
+final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>> {
+    private static final int MAX_UNACKNOWLEDGED = 16;
+
+    /** Heap of an idle stream: its actor, its stages, and its queued cancel and progress requests. */
+    private static final long STREAM_BYTES = 16 << 10;
+
+    /** Heap of a watch in its stream and in the hub, without its keys. */
+    private static final long WATCH_BYTES = 640;
+
+    private final Inlet<WatchRequest> in = Inlet.create("WatchBridge.in");
+    private final Outlet<ResponseBody> out = Outlet.create("WatchBridge.out");
+    private final FlowShape<WatchRequest, ResponseBody> shape = FlowShape.of(in, out);
+    private final Call call;
+    private final Client client;
+
+    WatchBridge(Call call) {
+        this.call = call;
+        this.client = call.client();
+    }
+
+    /** The keys count twice: the hub keeps those of the first watch on a range for as long as the range has any watch. */
+    private static long watchBytes(int keyBytes) {
+        return WATCH_BYTES + 2L * keyBytes;
+    }
+
+    /** The same request without repeated filters, which could make it as large as a message may be. */
+    private static WatchRequest trimmed(WatchRequest request) {
+        var filters = request.getCreateRequest().getFiltersList();
+        if (filters.isEmpty()) return request;
+        var known = EnumSet.copyOf(filters);
+        known.remove(WatchCreateRequest.FilterType.UNRECOGNIZED);
+        var trimmed = request.toBuilder();
+        trimmed.getCreateRequestBuilder().clearFilters().addAllFilters(known);
+        return trimmed.build();
+    }
+
+    @Override
+    public FlowShape<WatchRequest, ResponseBody> shape() {
+        return shape;
+    }
+
+    @Override
+    public GraphStageLogic createLogic(Attributes attributes) {
+        return new Logic();
+    }
+
+    private final class Logic extends GraphStageLogic implements WatchResponseSink {
+        private final CompletableFuture<ActorRef<WatchStream.Command>> opened = new CompletableFuture<>();
+        private final AsyncCallback<ActorRef<WatchStream.Command>> onOpened = createAsyncCallback(this::opened);
+        private final AsyncCallback<Throwable> onFailed = createAsyncCallback(this::failStage);
+        private final AsyncCallback<Queue<ResponseBody>> onBatch = createAsyncCallback(this::startBatch);
+        private final AsyncCallback<WatchStream.Request> onAuthenticated = createAsyncCallback(this::deliver);
+        private final AsyncCallback<Logic> onAccepted = createAsyncCallback(Logic::accepted);
+        private final MemoryBudgets.Reservation memory = call.reserve(MemoryBudgets.Budget.WATCHERS, Limit.WATCHES);
+
+        private final RoleLimits.Watches quota = RoleLimits.forWatches(call);
+        private @Nullable ActorRef<WatchStream.Command> stream;
+        private int unacknowledged;
+        /** True while a request waits until this member can validate the caller's token. */
+        private boolean authenticating;
+        /** The rest of the batch; null between batches. */
+        private @Nullable Queue<ResponseBody> batch;
+
+        Logic() {
+            super(shape);
+            var handler = new AbstractInOutHandler() {
+                @Override
+                public void onPush() {
+                    receive(trimmed(grab(in)));
+                }
+
+                @Override
+                public void onPull() {
+                    sendNext();
+                }
+
+                @Override
+                public void onUpstreamFinish() {
+                    // spec W-34
+                }
+            };
+            setHandler(in, handler);
+            setHandler(out, handler);
+        }
+
+        @Override
+        public void preStart() {
+            if (!memory.tryAdd(STREAM_BYTES)) {
+                failStage(new RpcException(EtcdError.TOO_MANY_WATCHES));
+                return;
+            }
+            opened.whenComplete((ref, failure) -> {
+                if (failure == null) onOpened.invoke(ref);
+                else onFailed.invoke(failure);
+            });
+            call.member().watchHub().tell(new WatchHub.Open(this, opened));
+        }
+
+        @Override
+        public void postStop() {
+            memory.close();
+            quota.close();
+            opened.thenAccept(ref -> ref.tell(WatchStream.Closed.INSTANCE));
+        }
+
+        // From the stream actor's thread.
+
+        @Override
+        public void send(List<WatchResponse> responses) {
+            onBatch.invoke(ResponseBody.ofBatch(responses));
+        }
+
+        @Override
+        public Object client() {
+            return client;
+        }
+
+        @Override
+        public void sendStored(DeferredWatchResponse response) {
+            onBatch.invoke(new ArrayDeque<>(List.of(new StoredEvents(response, call))));
+        }
+
+        @Override
+        public void onReleased(int keyBytes) {
+            memory.tryAdd(-watchBytes(keyBytes));
+        }
+
+        @Override
+        public @Nullable EtcdError authorize(RangeRequest range) {
+            try {
+                call.authorize(WatchKeys.of(
+                        WatchCreateRequest.newBuilder().setKey(range.getKey()).setRangeEnd(range.getRangeEnd())));
+                return null;
+            } catch (RequestException denied) {
+                return denied.error();
+            }
+        }
+
+        @Override
+        public @Nullable RequestException admit(int watches) {
+            return quota.tryGrowTo(watches);
+        }
+
+        @Override
+        public void onCanceled(int watches) {
+            quota.shrinkTo(watches);
+        }
+
+        @Override
+        public void fail(EtcdError error) {
+            onFailed.invoke(new RpcException(error));
+        }
+
+        @Override
+        public Optional<Executor> executor() {
+            return Optional.of(call.executor(Operation.Work.CHUNK));
+        }
+
+        private void acknowledge() {
+            onAccepted.invoke(this);
+        }
+
+        // From the stage's thread.
+
+        private void opened(ActorRef<WatchStream.Command> ref) {
+            stream = ref;
+            requestMore();
+        }
+
+        private void receive(WatchRequest received) {
+            var create = received.getCreateRequest();
+            boolean overLimit = received.hasCreateRequest()
+                    && !memory.tryAdd(watchBytes(
+                            create.getKey().size() + create.getRangeEnd().size()));
+            var request = new WatchStream.Request(
+                    overLimit ? WatchRequest.getDefaultInstance() : received, overLimit, this::acknowledge);
+            authenticating = true;
+            call.awaitToken().whenComplete((known, failure) -> {
+                if (failure == null) onAuthenticated.invoke(request);
+                else onFailed.invoke(failure);
+            });
+        }
+
+        private void deliver(WatchStream.Request request) {
+            if (stream == null) return; // nothing is pulled before the stream actor exists
+            authenticating = false;
+            unacknowledged++;
+            stream.tell(request);
+            requestMore();
+        }
+
+        private void accepted() {
+            unacknowledged--;
+            requestMore();
+        }
+
+        private void requestMore() {
+            if (!authenticating && unacknowledged < MAX_UNACKNOWLEDGED && !isClosed(in) && !hasBeenPulled(in)) pull(in);
+        }
+
+        private void startBatch(Queue<ResponseBody> responses) {
+            batch = responses;
+            if (isAvailable(out)) sendNext();
+        }
+
+        /** A batch is delivered at the pull after its last response: until then that response takes memory downstream. */
+        private void sendNext() {
+            if (batch == null) return;
+            if (!batch.isEmpty()) {
+                push(out, batch.remove());
+                return;
+            }
+            batch = null;
+            if (stream != null) stream.tell(WatchStream.Delivered.INSTANCE);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.actd.requests.kv;
+
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.protocol.Feature;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.requests.Call;
+import io.actd.requests.ResponseBody;
+import io.actd.requests.StreamOperation;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.State;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** One request of a watch stream (spec watch.md). By itself, it opens a stream with that one request. */
+public record WatchKeys(WatchRequest request) implements StreamOperation {
+    /** Returns the request that creates this watch. */
+    public static WatchKeys of(WatchCreateRequest.Builder create) {
+        return new WatchKeys(WatchRequest.newBuilder().setCreateRequest(create).build());
+    }
+
+    /** Serves a stream of requests. A request that is denied cancels its watch, and leaves the stream open. */
+    public static Flow<WatchRequest, ResponseBody, NotUsed> serve(Call call) {
+        return Flow.fromGraph(new WatchBridge(call));
+    }
+
+    @Override
+    public Policy policy() {
+        var audit = request.hasCreateRequest() ? AuditKind.WATCH : null;
+        return Policy.read(Priority.NORMAL, audit, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
+    }
+
+    /** The stream actor cancels an invalid watch. */
+    @Override
+    public void validate(RequestLimits limits) {}
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        var create = request.getCreateRequest();
+        caller.requireRead(KeyRange.of(create.getKey(), create.getRangeEnd()));
+    }
+
+    @Override
+    public Cost cost(State state) {
+        return Cost.LOOKUP;
+    }
+
+    @Override
+    public boolean isEndless() {
+        return true;
+    }
+
+    @Override
+    public Source<ResponseBody, NotUsed> open(Call call) {
+        return Source.single(request).via(serve(call));
+    }
+}

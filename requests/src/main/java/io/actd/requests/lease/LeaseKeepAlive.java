@@ -1,0 +1,71 @@
+package io.actd.requests.lease;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.protocol.Feature;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.requests.Call;
+import io.actd.requests.Procedure;
+import io.actd.requests.ResponseBody;
+import io.actd.statemachine.lease.LeaseTable;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.State;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Flow;
+
+/** Renews a lease (spec L-10 to L-14). */
+public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure {
+    /** The permissions for more keys than this are checked on a pool. */
+    private static final int MAX_INLINE_KEYS = 64;
+
+    /** Returns one response for each request, in order (spec L-10). The client's half-close completes the stream (L-15). */
+    public static Flow<LeaseKeepAliveRequest, ResponseBody, NotUsed> serve(Call call) {
+        return Flow.fromGraph(new KeepAlivePipeline(call));
+    }
+
+    @Override
+    public Policy policy() {
+        return Policy.write(Priority.LEASE, AuditKind.LEASE, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
+    }
+
+    @Override
+    public void validate(RequestLimits limits) {}
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        if (caller.isRoot()) return;
+        for (var key : firstKeys(state)) caller.requireWrite(KeyRange.of(key, ByteString.EMPTY));
+        caller.requireUser();
+    }
+
+    @Override
+    public Cost cost(State state) {
+        return Cost.LOOKUP;
+    }
+
+    @Override
+    public CompletionStage<Message> execute(Call call) {
+        if (call.permissions().isRoot() || Iterables.size(firstKeys(call.state())) < MAX_INLINE_KEYS)
+            return renew(call);
+        return call.processor()
+                .scheduler()
+                .submit(call, Work.CHUNK, () -> {
+                    call.permissions().requireLeaseWrite(request.getID());
+                    return renew(call);
+                })
+                .thenCompose(Function.identity());
+    }
+
+    private Iterable<ByteString> firstKeys(State state) {
+        return Iterables.limit(LeaseTable.of(state).keysOf(request.getID()), MAX_INLINE_KEYS);
+    }
+
+    private CompletionStage<Message> renew(Call call) {
+        return Call.ask(callback -> call.member().keepAlive(request.getID(), callback), Message.class);
+    }
+}

@@ -1,0 +1,92 @@
+package io.actd.requests.lease;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.actd.actors.lease.LeaseListings;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.protocol.Feature;
+import io.actd.protocol.api.LeaseLeasesRequest;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import io.actd.requests.Call;
+import io.actd.requests.Procedure;
+import io.actd.statemachine.lease.LeaseTable;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.State;
+import java.util.concurrent.CompletionStage;
+
+/** A question to the lessor, which orders it after earlier writes and bounds its response. */
+public interface LeaseQuery extends Procedure {
+    @Override
+    default Policy policy() {
+        return Policy.read(Priority.LEASE, AuditKind.LEASE, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
+    }
+
+    @Override
+    default void validate(RequestLimits limits) {}
+
+    @Override
+    default Cost cost(State state) {
+        return Cost.LOOKUP;
+    }
+
+    /** The permissions for keys are checked on a pool, because there may be many. */
+    @Override
+    default void authorize(Permissions caller, State state) {
+        caller.requireUser();
+    }
+
+    /** Spec L-16. This member lists the keys, so it first applies all that were attached before the call. */
+    record TimeToLive(LeaseTimeToLiveRequest request) implements LeaseQuery {
+        @Override
+        public Policy policy() {
+            return request.getKeys()
+                    ? Policy.read(
+                            Priority.LEASE, AuditKind.LEASE, Feature.ETCD, Consistency.LINEARIZABLE, ServedBy.VOTERS)
+                    : LeaseQuery.super.policy();
+        }
+
+        @Override
+        public CompletionStage<LeaseTimeToLiveResponse> execute(Call call) {
+            var scheduler = call.processor().scheduler();
+            var ttl = scheduler
+                    .lessor()
+                    .lookUp(
+                            call,
+                            () -> Call.ask(
+                                    callback -> call.member().timeToLive(request.getID(), callback),
+                                    LeaseTimeToLiveResponse.class));
+            return ttl.thenCompose(lease -> !request.getKeys() || lease.getTTL() < 0
+                    ? ttl
+                    : scheduler.submit(call, Work.CHUNK, () -> withKeys(lease, call)));
+        }
+
+        private static LeaseTimeToLiveResponse withKeys(LeaseTimeToLiveResponse lease, Call call) {
+            var caller = call.permissions();
+            boolean readsAll = caller.isRoot();
+            return new LeaseListings(call.member()).withKeys(lease, key -> {
+                if (!readsAll) caller.requireRead(KeyRange.of(key, ByteString.EMPTY));
+            });
+        }
+    }
+
+    /** Spec L-17. */
+    record Leases(LeaseLeasesRequest request) implements LeaseQuery {
+        @Override
+        public Cost cost(State state) {
+            return Cost.PAGE;
+        }
+
+        @Override
+        public CompletionStage<Message> execute(Call call) {
+            var caller = call.permissions();
+            if (!caller.isRoot())
+                LeaseTable.of(call.state()).all().forEach(lease -> caller.requireLeaseRead(lease.leaseId()));
+            return call.processor()
+                    .scheduler()
+                    .lessor()
+                    .list(call, () -> Call.ask(call.member()::leases, Message.class));
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.actd.requests.lock;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.Compare;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrantResponse;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.TxnResponse;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.requests.Call;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.RpcException;
+import io.actd.statemachine.kv.Txn;
+import io.actd.statemachine.lease.LeaseGrant;
+import io.actd.statemachine.lease.LeaseRevoke;
+import io.actd.statemachine.operation.State;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
+
+/** The keys and the commands of the queues behind locks and elections. */
+final class WaitQueues {
+    /** TTL of a lease that the server grants on the caller's behalf (spec LK-2). */
+    private static final long LEASE_TTL_SECONDS = 60;
+
+    private static final long SHORT_QUEUE_BYTES = 64L * MvccStore.MIN_KEY_COST_BYTES;
+
+    private WaitQueues() {}
+
+    /** Whether the member rejected or dropped the watch. After a compaction, by contrast, the caller reads again and continues. */
+    static boolean isRejected(WatchResponse response) {
+        return response.getCanceled() && response.getCompactRevision() == 0;
+    }
+
+    /** The range of all keys under a name, including those that were not written by a lock (spec LK-10). */
+    static KeyRange keyRange(ByteString name) {
+        return KeyRange.of(name.concat(ByteString.copyFromUtf8("/")), name.concat(ByteString.copyFromUtf8("0")));
+    }
+
+    /** Whether the queue may be searched on any thread. Any number of keys may lie under a name. */
+    static boolean isShort(ByteString name, State state) {
+        var now = ReadRevision.of(state.store().revision());
+        return state.store().readCost(keyRange(name), now, 0, SHORT_QUEUE_BYTES).bytes() <= SHORT_QUEUE_BYTES;
+    }
+
+    /** Spec LK-1. */
+    static ByteString key(ByteString name, long leaseId) {
+        return keyRange(name).key().concat(ByteString.copyFromUtf8(Long.toString(leaseId, 16)));
+    }
+
+    static RpcException failure(String text) {
+        return new RpcException(new GrpcStatus(GrpcStatus.UNKNOWN, text));
+    }
+
+    /** Runs a write with the given lease. If that is 0, it grants a lease, and revokes it again if the write is rejected. */
+    static <T> CompletionStage<T> withLease(long leaseId, Call call, LongFunction<CompletionStage<T>> write) {
+        if (leaseId != 0) return write.apply(leaseId);
+        var grant = new LeaseGrant(
+                LeaseGrantRequest.newBuilder().setTTL(LEASE_TTL_SECONDS).build());
+        return call.execute(grant, LeaseGrantResponse.class).thenCompose(lease -> write.apply(lease.getID())
+                .exceptionallyCompose(failure -> revoke(lease.getID(), call, RpcException.of(failure))));
+    }
+
+    private static <T> CompletionStage<T> revoke(long leaseId, Call call, RpcException failure) {
+        if (failure.status().code() == EtcdError.TIMEOUT.code() || failure.is(EtcdError.DEADLINE_EXCEEDED))
+            throw failure; // the write may still be applied
+        var revoke =
+                new LeaseRevoke(LeaseRevokeRequest.newBuilder().setID(leaseId).build());
+        return call.execute(revoke, Message.class).handle((revoked, ignored) -> {
+            throw failure;
+        });
+    }
+
+    static CompletionStage<ResponseHeader> proclaim(Txn put, Call call) {
+        return call.execute(put, TxnResponse.class).thenApply(response -> {
+            if (!response.getSucceeded()) throw failure("election: not leader");
+            return response.getHeader();
+        });
+    }
+
+    /** With revision 0, the condition is that the key is absent. */
+    static Txn putIfCreatedAt(long revision, ByteString key, ByteString value, long leaseId) {
+        var put = PutRequest.newBuilder().setKey(key).setValue(value).setLease(leaseId);
+        return ifCreatedAt(
+                revision, key, RequestOp.newBuilder().setRequestPut(put).build());
+    }
+
+    static Txn deleteIfCreatedAt(long revision, ByteString key) {
+        return ifCreatedAt(revision, key, delete(key));
+    }
+
+    static RequestOp delete(ByteString key) {
+        return RequestOp.newBuilder()
+                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
+                .build();
+    }
+
+    private static Txn ifCreatedAt(long revision, ByteString key, RequestOp write) {
+        var created = Compare.newBuilder()
+                .setKey(key)
+                .setTarget(Compare.CompareTarget.CREATE)
+                .setCreateRevision(revision);
+        return new Txn(
+                TxnRequest.newBuilder().addCompare(created).addSuccess(write).build());
+    }
+}

@@ -1,0 +1,42 @@
+package io.actd.requests.maintenance;
+
+import com.google.protobuf.Message;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.requests.Call;
+import io.actd.requests.Procedure;
+import io.actd.requests.RpcException;
+import io.actd.statemachine.history.Compact;
+import io.actd.statemachine.operation.DelegatingOperation;
+import io.actd.statemachine.operation.Operation;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+
+/** A compaction that responds only when its records are removed (spec C-3). */
+public record PhysicalCompact(CompactionRequest request) implements Procedure, DelegatingOperation {
+    /** Returns the operation for a request, which need not be physical. */
+    public static Operation of(CompactionRequest request) {
+        return request.getPhysical() ? new PhysicalCompact(request) : new Compact(request);
+    }
+
+    @Override
+    public Operation delegate() {
+        return new Compact(request);
+    }
+
+    /** If the revision is compacted already, it waits too, for the compactions that were queued before it. */
+    @Override
+    public CompletionStage<Message> execute(Call call) {
+        var response = call.execute(delegate(), Message.class);
+        return response.handle((accepted, failure) ->
+                        failure == null || RpcException.of(failure).is(EtcdError.COMPACTED))
+                .thenCompose(waits -> waits ? afterCompaction(call).thenCompose(done -> response) : response);
+    }
+
+    static CompletionStage<Done> afterCompaction(Call call) {
+        var removed = new CompletableFuture<Done>();
+        call.member().afterCompaction(() -> removed.complete(Done.getInstance()));
+        return removed;
+    }
+}

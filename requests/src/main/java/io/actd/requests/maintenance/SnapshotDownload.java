@@ -1,0 +1,99 @@
+package io.actd.requests.maintenance;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.actd.actors.member.MemberApi;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.api.SnapshotRequest;
+import io.actd.protocol.api.SnapshotResponse;
+import io.actd.requests.Call;
+import io.actd.requests.PullSource;
+import io.actd.requests.ResponseBody;
+import io.actd.requests.StreamOperation;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.State;
+import io.actd.statemachine.snapshot.BoltSnapshot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Streams the store as an etcd snapshot file (spec MT-13). The snapshot contains everything applied before the call. It does not
+ * block writes, Raft or other reads: it reads one flushed state as bulk work.
+ */
+public record SnapshotDownload(SnapshotRequest request) implements StreamOperation {
+    /** Chunks read per task, to limit thread handoffs. */
+    private static final int CHUNKS_PER_TASK = 8;
+    /** Covers the chunks, their messages, and the page of records that is being written. */
+    private static final long RESERVED_BYTES = 1 << 20;
+
+    @Override
+    public Policy policy() {
+        return Policy.read(Priority.BULK, AuditKind.ADMIN, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+    }
+
+    @Override
+    public void validate(RequestLimits limits) {}
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        caller.requireRoot();
+    }
+
+    @Override
+    public Cost cost(State state) {
+        return Cost.LOOKUP;
+    }
+
+    @Override
+    public boolean isEndless() {
+        return false;
+    }
+
+    @Override
+    public Source<ResponseBody, NotUsed> open(Call call) {
+        var member = call.member();
+        var memory = call.memory(MemoryBudgets.Budget.REPLIES).reserve();
+        EtcdError.TOO_MANY_REQUESTS.throwIf(!memory.tryResize(RESERVED_BYTES));
+        call.releaseWhenSent(memory::close);
+        var flushed = new CompletableFuture<Done>();
+        member.afterFlush(() -> flushed.complete(Done.getInstance()));
+        var reads = call.executor(Work.CHUNK);
+        return PullSource.of(() -> flushed.thenApplyAsync(done -> cursor(member), call.executor(Work.SCAN)), reads)
+                .mapConcat(chunks -> chunks);
+    }
+
+    private static PullSource.Cursor<List<ResponseBody>> cursor(MemberApi member) {
+        var version = Objects.requireNonNullElse(member.state().members().storageVersion(), "");
+        var snapshot = BoltSnapshot.of(member.state());
+        // Closing waits for a task that is still reading.
+        return new PullSource.Cursor<>(
+                () -> {
+                    var chunks = next(snapshot, version);
+                    if (chunks == null) member.events().onSnapshotDownloaded();
+                    return chunks;
+                },
+                () -> member.blockingExecutor().execute(snapshot::close));
+    }
+
+    private static @Nullable List<ResponseBody> next(BoltSnapshot snapshot, String version) {
+        var chunks = new ArrayList<ResponseBody>();
+        while (chunks.size() < CHUNKS_PER_TASK) {
+            var part = snapshot.next();
+            if (part == null) break;
+            chunks.add(ResponseBody.of(SnapshotResponse.newBuilder()
+                    .setRemainingBytes(part.remainingBytes())
+                    .setBlob(UnsafeByteOperations.unsafeWrap(part.bytes()))
+                    .setVersion(version)
+                    .build()));
+        }
+        return chunks.isEmpty() ? null : chunks;
+    }
+}

@@ -1,0 +1,97 @@
+package io.actd.requests.maintenance;
+
+import com.google.protobuf.Message;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.DefragmentRequest;
+import io.actd.protocol.api.DefragmentResponse;
+import io.actd.protocol.api.HashKVRequest;
+import io.actd.protocol.api.HashRequest;
+import io.actd.requests.Call;
+import io.actd.requests.Procedure;
+import io.actd.requests.Shared;
+import io.actd.statemachine.StoreMaintenance;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.State;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A pass over this member's whole store, which needs root and changes no replicated state. */
+public interface StoreScan extends Procedure {
+    @Override
+    default Policy policy() {
+        return Policy.read(Priority.ADMIN, AuditKind.ADMIN, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
+    }
+
+    @Override
+    default void validate(RequestLimits limits) {}
+
+    @Override
+    default void authorize(Permissions caller, State state) {
+        caller.requireRoot();
+    }
+
+    @Override
+    default Cost cost(State state) {
+        return Cost.SCAN;
+    }
+
+    private static CompletionStage<Message> hash(
+            Call call, boolean upToRevision, Function<StoreMaintenance, Outcome> hash) {
+        long startNanos = call.state().clock().nanoTime();
+        var outcome = hash.apply(call.member().state().maintenance());
+        call.processor().metrics().recordHash(upToRevision, call.state().clock().nanoTime() - startNanos);
+        return Call.ask(callback -> callback.complete(outcome), Message.class);
+    }
+
+    /** Spec MT-14. */
+    record Hash(HashRequest request) implements StoreScan {
+
+        @Override
+        public CompletionStage<Message> execute(Call call) {
+            return hash(call, false, StoreMaintenance::hash);
+        }
+    }
+
+    /** Spec MT-15. */
+    record HashKv(HashKVRequest request) implements StoreScan {
+
+        @Override
+        public CompletionStage<Message> execute(Call call) {
+            return hash(call, true, store -> store.hashKv(request));
+        }
+    }
+
+    /** Reclaims the space of deleted records without blocking other requests (spec MT-11). */
+    record Defragment(DefragmentRequest request) implements StoreScan {
+        private static final Logger log = LoggerFactory.getLogger(Defragment.class);
+        private static final Shared<AtomicBoolean> RUNNING = new Shared<>(processor -> new AtomicBoolean());
+
+        /** It waits for a running compaction, which is still deleting records. */
+        @Override
+        public CompletionStage<DefragmentResponse> execute(Call call) {
+            EtcdError.TOO_MANY_REQUESTS.throwIf(RUNNING.get(call).getAndSet(true));
+            return PhysicalCompact.afterCompaction(call)
+                    .thenApplyAsync(done -> reclaimSpace(call), call.member().blockingExecutor())
+                    .whenComplete((response, failure) -> RUNNING.get(call).set(false));
+        }
+
+        /** Pauses for half of the time, because writes need the same disk. */
+        private static DefragmentResponse reclaimSpace(Call call) {
+            var store = call.member().state().maintenance();
+            long before = store.dbSizeBytes();
+            call.processor()
+                    .metrics()
+                    .timeDefragmentation(() -> store.defragment(call.state().clock()::pause));
+            log.atInfo()
+                    .addKeyValue("current-db-size-bytes-diff", store.dbSizeBytes() - before)
+                    .log("finished defragmenting");
+            return DefragmentResponse.getDefaultInstance();
+        }
+    }
+}

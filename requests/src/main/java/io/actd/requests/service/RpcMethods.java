@@ -1,0 +1,268 @@
+package io.actd.requests.service;
+
+import com.google.protobuf.Message;
+import io.actd.protocol.api.AlarmRequest;
+import io.actd.protocol.api.AuthDisableRequest;
+import io.actd.protocol.api.AuthEnableRequest;
+import io.actd.protocol.api.AuthRoleAddRequest;
+import io.actd.protocol.api.AuthRoleDeleteRequest;
+import io.actd.protocol.api.AuthRoleGetRequest;
+import io.actd.protocol.api.AuthRoleGrantPermissionRequest;
+import io.actd.protocol.api.AuthRoleListRequest;
+import io.actd.protocol.api.AuthRoleRevokePermissionRequest;
+import io.actd.protocol.api.AuthStatusRequest;
+import io.actd.protocol.api.AuthUserAddRequest;
+import io.actd.protocol.api.AuthUserChangePasswordRequest;
+import io.actd.protocol.api.AuthUserDeleteRequest;
+import io.actd.protocol.api.AuthUserGetRequest;
+import io.actd.protocol.api.AuthUserGrantRoleRequest;
+import io.actd.protocol.api.AuthUserListRequest;
+import io.actd.protocol.api.AuthUserRevokeRoleRequest;
+import io.actd.protocol.api.AuthenticateRequest;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.DefragmentRequest;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.DowngradeRequest;
+import io.actd.protocol.api.HashKVRequest;
+import io.actd.protocol.api.HashRequest;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseLeasesRequest;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
+import io.actd.protocol.api.MemberAddRequest;
+import io.actd.protocol.api.MemberListRequest;
+import io.actd.protocol.api.MemberPromoteRequest;
+import io.actd.protocol.api.MemberRemoveRequest;
+import io.actd.protocol.api.MemberUpdateRequest;
+import io.actd.protocol.api.MoveLeaderRequest;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.SnapshotRequest;
+import io.actd.protocol.api.StatusRequest;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.election.CampaignRequest;
+import io.actd.protocol.election.LeaderRequest;
+import io.actd.protocol.election.ProclaimRequest;
+import io.actd.protocol.election.ResignRequest;
+import io.actd.protocol.extension.ChangesRequest;
+import io.actd.protocol.extension.ClientActivityRequest;
+import io.actd.protocol.extension.ClusterStatusRequest;
+import io.actd.protocol.extension.DecodeRequest;
+import io.actd.protocol.extension.DiagnoseRequest;
+import io.actd.protocol.extension.LeaseListRequest;
+import io.actd.protocol.extension.MemberDrainRequest;
+import io.actd.protocol.extension.MembershipSetRequest;
+import io.actd.protocol.extension.QuotaListRequest;
+import io.actd.protocol.extension.QuotaSetRequest;
+import io.actd.protocol.extension.ReadLogRequest;
+import io.actd.protocol.extension.RevisionAtRequest;
+import io.actd.protocol.extension.SearchRequest;
+import io.actd.protocol.extension.StatusAuthenticateRequest;
+import io.actd.protocol.extension.TransferLeadershipRequest;
+import io.actd.protocol.extension.UndoRequest;
+import io.actd.protocol.extension.UsageRequest;
+import io.actd.protocol.lock.LockRequest;
+import io.actd.protocol.lock.UnlockRequest;
+import io.actd.requests.Caller;
+import io.actd.requests.RpcMethod;
+import io.actd.requests.auth.Authenticate;
+import io.actd.requests.auth.HashPassword;
+import io.actd.requests.auth.StatusAuthenticate;
+import io.actd.requests.cluster.ClusterChange;
+import io.actd.requests.cluster.Diagnose;
+import io.actd.requests.cluster.Downgrade;
+import io.actd.requests.cluster.StatusReport;
+import io.actd.requests.kv.RangeStream;
+import io.actd.requests.kv.WatchKeys;
+import io.actd.requests.lease.LeaseKeepAlive;
+import io.actd.requests.lease.LeaseList;
+import io.actd.requests.lease.LeaseQuery;
+import io.actd.requests.lock.ElectionLeader;
+import io.actd.requests.lock.Observe;
+import io.actd.requests.lock.QueueChange;
+import io.actd.requests.maintenance.ClientActivity;
+import io.actd.requests.maintenance.PhysicalCompact;
+import io.actd.requests.maintenance.ReadLog;
+import io.actd.requests.maintenance.SnapshotDownload;
+import io.actd.requests.maintenance.StoreScan;
+import io.actd.statemachine.alarm.AlarmChange;
+import io.actd.statemachine.alarm.AlarmList;
+import io.actd.statemachine.auth.AuthCommand;
+import io.actd.statemachine.auth.AuthQuery;
+import io.actd.statemachine.auth.RoleCommands;
+import io.actd.statemachine.auth.UserCommands;
+import io.actd.statemachine.cluster.ManagedCommands;
+import io.actd.statemachine.cluster.MemberList;
+import io.actd.statemachine.history.Changes;
+import io.actd.statemachine.history.RevisionAt;
+import io.actd.statemachine.history.Undo;
+import io.actd.statemachine.history.UndoPreview;
+import io.actd.statemachine.kv.Decode;
+import io.actd.statemachine.kv.DeleteRange;
+import io.actd.statemachine.kv.Put;
+import io.actd.statemachine.kv.Range;
+import io.actd.statemachine.kv.ReadOnlyTxn;
+import io.actd.statemachine.kv.Search;
+import io.actd.statemachine.kv.Txn;
+import io.actd.statemachine.lease.LeaseGrant;
+import io.actd.statemachine.lease.LeaseRevoke;
+import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.quota.QuotaList;
+import io.actd.statemachine.quota.QuotaSet;
+import io.actd.statemachine.quota.Usage;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The API of a member: the operation of each method. Every transport and the conformance test enumerate this table. */
+public final class RpcMethods {
+    /** The methods by their names, by the full names of their services. */
+    private static final Map<String, Map<String, RpcMethod<?>>> SERVICES = new LinkedHashMap<>();
+
+    public static final RpcMethod<RangeRequest> RANGE = add("Range", RangeRequest.getDefaultInstance(), Range::new);
+    public static final RpcMethod<RangeRequest> RANGE_STREAM =
+            add("RangeStream", RangeRequest.getDefaultInstance(), RangeStream::new);
+    public static final RpcMethod<PutRequest> PUT =
+            add(RpcMethod.of("Put", PutRequest.getDefaultInstance(), RpcMethods::put));
+    public static final RpcMethod<DeleteRangeRequest> DELETE_RANGE =
+            add("DeleteRange", DeleteRangeRequest.getDefaultInstance(), DeleteRange::new);
+    public static final RpcMethod<TxnRequest> TXN =
+            add(RpcMethod.of("Txn", TxnRequest.getDefaultInstance(), RpcMethods::txn));
+    public static final RpcMethod<WatchRequest> WATCH = add(
+            method("Watch", WatchRequest.getDefaultInstance(), WatchKeys::new).with(WatchKeys::serve));
+    public static final RpcMethod<AuthenticateRequest> AUTHENTICATE =
+            add("Authenticate", AuthenticateRequest.getDefaultInstance(), Authenticate::new);
+
+    static {
+        add("Compact", CompactionRequest.getDefaultInstance(), PhysicalCompact::of);
+
+        add("LeaseGrant", LeaseGrantRequest.getDefaultInstance(), LeaseGrant::new);
+        add("LeaseRevoke", LeaseRevokeRequest.getDefaultInstance(), LeaseRevoke::new);
+        add(method("LeaseKeepAlive", LeaseKeepAliveRequest.getDefaultInstance(), LeaseKeepAlive::new)
+                .with(LeaseKeepAlive::serve));
+        add("LeaseTimeToLive", LeaseTimeToLiveRequest.getDefaultInstance(), LeaseQuery.TimeToLive::new);
+        add("LeaseLeases", LeaseLeasesRequest.getDefaultInstance(), LeaseQuery.Leases::new);
+
+        add("MemberAdd", MemberAddRequest.getDefaultInstance(), ClusterChange.Add::new);
+        add("MemberRemove", MemberRemoveRequest.getDefaultInstance(), ClusterChange.Remove::new);
+        add("MemberUpdate", MemberUpdateRequest.getDefaultInstance(), ClusterChange.Update::new);
+        add("MemberPromote", MemberPromoteRequest.getDefaultInstance(), ClusterChange.Promote::new);
+        add("MemberList", MemberListRequest.getDefaultInstance(), MemberList::new);
+
+        add("Alarm", AlarmRequest.getDefaultInstance(), RpcMethods::alarm);
+        add(RpcMethod.of("Status", StatusRequest.getDefaultInstance(), StatusReport.OfMember::of));
+        add("Defragment", DefragmentRequest.getDefaultInstance(), StoreScan.Defragment::new);
+        add("Hash", HashRequest.getDefaultInstance(), StoreScan.Hash::new);
+        add("HashKV", HashKVRequest.getDefaultInstance(), StoreScan.HashKv::new);
+        add("Snapshot", SnapshotRequest.getDefaultInstance(), SnapshotDownload::new);
+        add("MoveLeader", MoveLeaderRequest.getDefaultInstance(), ClusterChange.MoveLeader::new);
+        add("Downgrade", DowngradeRequest.getDefaultInstance(), Downgrade::new);
+
+        add("AuthEnable", AuthEnableRequest.getDefaultInstance(), AuthCommand.Enable::new);
+        add("AuthDisable", AuthDisableRequest.getDefaultInstance(), AuthCommand.Disable::new);
+        add("AuthStatus", AuthStatusRequest.getDefaultInstance(), AuthQuery.Status::new);
+        add("UserAdd", AuthUserAddRequest.getDefaultInstance(), HashPassword::userAdd);
+        add("UserGet", AuthUserGetRequest.getDefaultInstance(), AuthQuery.UserGet::new);
+        add("UserList", AuthUserListRequest.getDefaultInstance(), AuthQuery.UserList::new);
+        add("UserDelete", AuthUserDeleteRequest.getDefaultInstance(), UserCommands.Delete::new);
+        add("UserChangePassword", AuthUserChangePasswordRequest.getDefaultInstance(), HashPassword::changePassword);
+        add("UserGrantRole", AuthUserGrantRoleRequest.getDefaultInstance(), UserCommands.GrantRole::new);
+        add("UserRevokeRole", AuthUserRevokeRoleRequest.getDefaultInstance(), UserCommands.RevokeRole::new);
+        add("RoleAdd", AuthRoleAddRequest.getDefaultInstance(), RoleCommands.Add::new);
+        add("RoleGet", AuthRoleGetRequest.getDefaultInstance(), AuthQuery.RoleGet::new);
+        add("RoleList", AuthRoleListRequest.getDefaultInstance(), AuthQuery.RoleList::new);
+        add("RoleDelete", AuthRoleDeleteRequest.getDefaultInstance(), RoleCommands.Delete::new);
+        add(
+                "RoleGrantPermission",
+                AuthRoleGrantPermissionRequest.getDefaultInstance(),
+                RoleCommands.GrantPermission::new);
+        add(
+                "RoleRevokePermission",
+                AuthRoleRevokePermissionRequest.getDefaultInstance(),
+                RoleCommands.RevokePermission::new);
+
+        add("Lock", LockRequest.getDefaultInstance(), QueueChange.Lock::new);
+        add("Unlock", UnlockRequest.getDefaultInstance(), QueueChange.Unlock::new);
+        add("Campaign", CampaignRequest.getDefaultInstance(), QueueChange.Campaign::new);
+        add("Proclaim", ProclaimRequest.getDefaultInstance(), QueueChange.Proclaim::new);
+        add("Resign", ResignRequest.getDefaultInstance(), QueueChange.Resign::new);
+        add("Leader", LeaderRequest.getDefaultInstance(), request -> new ElectionLeader(request, true));
+        add("Observe", LeaderRequest.getDefaultInstance(), Observe::new);
+
+        add(RpcMethod.of(
+                "Usage",
+                UsageRequest.getDefaultInstance(),
+                (request, caller) -> new Usage(request, caller.deadlineNanos())));
+        add(
+                "MembershipSet",
+                MembershipSetRequest.getDefaultInstance(),
+                request -> new ManagedCommands.Configure(request, 0));
+        add("MemberDrain", MemberDrainRequest.getDefaultInstance(), request -> new ManagedCommands.Drain(request, 0));
+        add(
+                "TransferLeadership",
+                TransferLeadershipRequest.getDefaultInstance(),
+                ClusterChange.TransferLeadership::new);
+        add("QuotaSet", QuotaSetRequest.getDefaultInstance(), QuotaSet::new);
+        add("QuotaList", QuotaListRequest.getDefaultInstance(), QuotaList::new);
+        add("RevisionAt", RevisionAtRequest.getDefaultInstance(), RevisionAt::new);
+        add("Changes", ChangesRequest.getDefaultInstance(), Changes::new);
+        add(
+                "Undo",
+                UndoRequest.getDefaultInstance(),
+                undo -> undo.getDryRun() ? new UndoPreview(undo) : new Undo(undo));
+        add("Search", SearchRequest.getDefaultInstance(), Search::new);
+        add("Decode", DecodeRequest.getDefaultInstance(), Decode::new);
+        add("LeaseList", LeaseListRequest.getDefaultInstance(), LeaseList::new);
+        add("StatusAuthenticate", StatusAuthenticateRequest.getDefaultInstance(), StatusAuthenticate::new);
+        add("Diagnose", DiagnoseRequest.getDefaultInstance(), Diagnose::new);
+        add("ClientActivity", ClientActivityRequest.getDefaultInstance(), ClientActivity::new);
+        add("ReadLog", ReadLogRequest.getDefaultInstance(), ReadLog::new);
+        add("ClusterStatus", ClusterStatusRequest.getDefaultInstance(), StatusReport.OfCluster::new);
+    }
+
+    private RpcMethods() {}
+
+    /** Returns all methods, ordered by service. */
+    public static List<RpcMethod<?>> all() {
+        return SERVICES.values().stream()
+                .flatMap(service -> service.values().stream())
+                .toList();
+    }
+
+    /** Returns the methods of a service, such as {@code etcdserverpb.KV}, by name; empty if there is no such service. */
+    public static Map<String, RpcMethod<?>> of(String service) {
+        return Collections.unmodifiableMap(SERVICES.getOrDefault(service, Map.of()));
+    }
+
+    private static Operation put(PutRequest request, Caller caller) {
+        return new Put(request, caller.putMetadata().parse());
+    }
+
+    private static Operation txn(TxnRequest request, Caller caller) {
+        return ReadOnlyTxn.accepts(request)
+                ? new ReadOnlyTxn(request)
+                : new Txn(request, caller.putMetadata().parse());
+    }
+
+    private static Operation alarm(AlarmRequest request) {
+        return request.getAction() == AlarmRequest.AlarmAction.GET ? new AlarmList(request) : new AlarmChange(request);
+    }
+
+    private static <Q extends Message> RpcMethod<Q> method(String name, Q prototype, Function<Q, Operation> operation) {
+        return RpcMethod.of(name, prototype, (request, caller) -> operation.apply(request));
+    }
+
+    private static <Q extends Message> RpcMethod<Q> add(String name, Q prototype, Function<Q, Operation> operation) {
+        return add(method(name, prototype, operation));
+    }
+
+    private static <Q extends Message> RpcMethod<Q> add(RpcMethod<Q> method) {
+        SERVICES.computeIfAbsent(method.descriptor().getService().getFullName(), name -> new LinkedHashMap<>())
+                .put(method.descriptor().getName(), method);
+        return method;
+    }
+}

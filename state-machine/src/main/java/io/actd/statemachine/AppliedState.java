@@ -1,0 +1,179 @@
+package io.actd.statemachine;
+
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.ResponseHeader;
+import io.actd.raft.SnapshotMetadata;
+import io.actd.statemachine.StateMachine.Options;
+import io.actd.statemachine.alarm.AlarmTable;
+import io.actd.statemachine.auth.AuthChecks;
+import io.actd.statemachine.auth.AuthTable;
+import io.actd.statemachine.auth.SimpleTokens;
+import io.actd.statemachine.cluster.ClusterTable;
+import io.actd.statemachine.deduplication.RequestDeduplicator;
+import io.actd.statemachine.deduplication.RequestTable;
+import io.actd.statemachine.history.RevisionTimes;
+import io.actd.statemachine.lease.LeaseTable;
+import io.actd.statemachine.operation.AuthInfo;
+import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Operation.Result;
+import io.actd.statemachine.operation.State;
+import io.actd.statemachine.quota.Capacity;
+import io.actd.statemachine.quota.QuotaTable;
+import io.actd.statemachine.range.ResponseHeaders;
+import java.nio.BufferUnderflowException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The tables of one store. {@link StateMachine} replaces it as a whole when a snapshot is installed. */
+final class AppliedState implements State {
+    private static final byte[] CORRUPT = RecordCodec.utf8("actd_corrupt");
+
+    final BufferedBackend backend;
+    final MvccStore store;
+    final LeaseTable leases;
+    final AlarmTable alarms;
+    final QuotaTable quotas;
+    final ClusterTable cluster;
+
+    final ConsistentIndex consistentIndex;
+    final AuthTable auth;
+    final RevisionTimes times;
+    final RequestDeduplicator requests;
+    /** [persistent] see {@link StateMachine#isCorrupt} */
+    volatile boolean corrupt;
+
+    /** [volatile] see {@link StateMachine#takeReadFailure} */
+    final AtomicReference<@Nullable String> readFailure = new AtomicReference<>();
+    /** See {@link StateMachine#appliedRevision}. */
+    volatile long appliedRevision;
+
+    private final Map<Class<?>, Object> tables = new HashMap<>();
+    private final ResponseHeaders headers;
+    private final Clock clock;
+
+    /** Loads the state from a backend. Blocking I/O. */
+    static AppliedState load(
+            BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
+        try {
+            return new AppliedState(backend, environment, options, headers);
+        } catch (IllegalArgumentException
+                | IndexOutOfBoundsException
+                | BufferUnderflowException
+                | NoSuchElementException
+                | ArithmeticException e) {
+            throw new IllegalStateException("the store has a malformed record: " + e, e);
+        }
+    }
+
+    private AppliedState(BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
+        this.backend = backend;
+        this.headers = headers;
+        this.clock = environment.clock();
+        this.leases = LeaseTable.load(backend, options.minLeaseTtlSeconds());
+        this.store =
+                MvccStore.load(backend, environment, leases::attach); // after the leases, to which it attaches keys
+        this.appliedRevision = store.revision();
+        this.times = RevisionTimes.load(backend, store.revision());
+        this.cluster = ClusterTable.load(backend, options.version());
+        var capacity = new Capacity(options.quotaBytes(), environment.memory().of(Budget.STATE));
+        this.quotas = QuotaTable.load(backend, store, capacity, cluster::allows);
+        this.alarms = AlarmTable.load(backend);
+        this.consistentIndex = ConsistentIndex.load(backend);
+
+        this.auth = AuthTable.load(
+                backend,
+                new SimpleTokens(clock, environment.memory().of(Budget.TOKENS).limitBytes()));
+        this.requests = new RequestDeduplicator(RequestTable.load(backend, cluster::allows), store, auth, headers);
+        this.corrupt = backend.get(Bucket.META, CORRUPT) != null;
+        for (var table : List.of(leases, quotas, times, cluster, alarms, auth)) tables.put(table.getClass(), table);
+    }
+
+    /**
+     * Applies a command, with the checks that it declares. They depend only on the log, so all members agree. Writer thread only.
+     *
+     * @throws RequestException if it is rejected
+     */
+    Result execute(Command command, InternalRaftRequest entry) {
+        var alarm = alarms.check(command.policy().blockedBy());
+        boolean hasId = !entry.getClientRequestId().isEmpty();
+        if (!hasId || alarm != EtcdError.NO_SPACE) RequestException.throwIfError(alarm); // a retry needs no space
+        var user =
+                new AuthInfo(entry.getHeader().getUsername(), entry.getHeader().getAuthRevision());
+        var caller = new AuthChecks(auth.current(), () -> user, leases, AuthChecks.Mode.FULL);
+        if (auth.current().enabled()) command.authorize(caller, this);
+        var limited = quotas.limit(this, entry);
+        Supplier<Result> execution = () -> apply(command.evaluate(limited, caller));
+        return hasId
+                ? requests.execute(entry, alarm, limited.commandQuota().maxRequestIdBytes(), execution)
+                : execution.get();
+    }
+
+    static Result apply(Command.Effect effect) {
+        try {
+            return effect.apply();
+        } catch (RequestException e) {
+            throw new IllegalStateException("a command was rejected after it had begun to write", e);
+        }
+    }
+
+    @Override
+    public MvccStore store() {
+        return store;
+    }
+
+    @Override
+    public <T> T table(Class<T> type) {
+        return type.cast(Objects.requireNonNull(tables.get(type)));
+    }
+
+    @Override
+    public long appliedIndex() {
+        return consistentIndex.index();
+    }
+
+    @Override
+    public Clock clock() {
+        return clock;
+    }
+
+    @Override
+    public ResponseHeader header(long revision) {
+        return headers.at(revision);
+    }
+
+    /** Makes the memory budgets measure this state. */
+    void registerGauges(MemoryBudgets memory) {
+        memory.of(Budget.STATE).measureWith(() -> store.indexBytes() + leases.heapBytes());
+        memory.of(Budget.AUTH).measureWith(() -> auth.current().heapBytes() + alarms.heapBytes());
+        memory.of(Budget.TOKENS).measureWith(auth.tokens()::heapBytes);
+        memory.of(Budget.CACHE).measureWith(store::cacheBytes);
+    }
+
+    void markCorrupt() {
+        corrupt = true;
+        var batch = new WriteBatch();
+        batch.put(Bucket.META, CORRUPT, CORRUPT);
+        backend.writeThrough(batch);
+    }
+
+    SnapshotMetadata snapshotMetadata() {
+        return new SnapshotMetadata(consistentIndex.index(), consistentIndex.term(), cluster.membership());
+    }
+}

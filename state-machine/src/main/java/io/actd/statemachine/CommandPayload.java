@@ -1,0 +1,152 @@
+package io.actd.statemachine;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.RequestHeader;
+import io.actd.raft.Payload;
+import io.actd.statemachine.cluster.V2Entry;
+import io.actd.statemachine.operation.AuthInfo;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replicated command that caches its decoded form, so that a small local proposal is not parsed again. The cache is
+ * dropped when the command is applied, because the log retains the bytes for a while and should not hold each value
+ * twice.
+ */
+public final class CommandPayload implements Payload {
+    /**
+     * A txn may nest as deep as its op limit allows, with two messages per level and one more around it. Every member
+     * must be able to parse what one member accepted from a client.
+     */
+    private static final int RECURSION_LIMIT = 1000;
+
+    /** The approximate heap of a small command's objects. */
+    private static final int OBJECTS_BYTES = 512;
+
+    /** From this size on, parsing a command again is cheaper for the garbage collector than keeping a second copy. */
+    private static final int LARGE_BYTES = 8 << 10;
+
+    private final byte[] bytes;
+    private final long requestId;
+    private @Nullable InternalRaftRequest request;
+
+    private CommandPayload(byte[] bytes, InternalRaftRequest request) {
+        this.bytes = bytes;
+        this.requestId = request.hasHeader() ? request.getHeader().getID() : request.getID();
+        this.request = bytes.length < LARGE_BYTES ? request : null;
+    }
+
+    /** Returns the header of a member's internal command, which has all permissions (spec A-27). */
+    public static RequestHeader.Builder internalHeader(long requestId) {
+        return RequestHeader.newBuilder()
+                .setID(requestId)
+                .setUsername(AuthInfo.MEMBER.user())
+                .setAuthRevision(AuthInfo.MEMBER.authRevision());
+    }
+
+    /** Encodes a request. */
+    public static CommandPayload of(InternalRaftRequest request) {
+        return new CommandPayload(request.toByteArray(), request);
+    }
+
+    /** Returns the request id of a payload without parsing all of it. */
+    public static long requestIdOf(Payload payload) {
+        if (payload instanceof CommandPayload command) return command.requestId;
+        try {
+            var in = CodedInputStream.newInstance(payload.bytes());
+            long id = 0;
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                switch (WireFormat.getTagFieldNumber(tag)) {
+                    case InternalRaftRequest.HEADER_FIELD_NUMBER -> {
+                        return RequestHeader.parseFrom(in.readBytes()).getID();
+                    }
+                    case InternalRaftRequest.ID_FIELD_NUMBER -> id = in.readUInt64();
+                    default -> in.skipField(tag);
+                }
+            }
+            return id;
+        } catch (IOException e) {
+            throw unreadable(payload, e);
+        }
+    }
+
+    /** Returns the lease ID of a LeaseGrant or LeaseRevoke payload, and 0 for any other, without parsing all of it. */
+    public static long leaseIdOf(Payload payload) {
+        try {
+            var in = CodedInputStream.newInstance(payload.bytes());
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                switch (WireFormat.getTagFieldNumber(tag)) {
+                    case InternalRaftRequest.LEASE_GRANT_FIELD_NUMBER -> {
+                        return LeaseGrantRequest.parseFrom(in.readBytes()).getID();
+                    }
+                    case InternalRaftRequest.LEASE_REVOKE_FIELD_NUMBER -> {
+                        return LeaseRevokeRequest.parseFrom(in.readBytes()).getID();
+                    }
+                    default -> in.skipField(tag);
+                }
+            }
+            return 0;
+        } catch (IOException e) {
+            throw unreadable(payload, e);
+        }
+    }
+
+    /**
+     * Returns the request of an entry that is about to be applied. Parses it only if it is large or was proposed
+     * elsewhere.
+     */
+    static InternalRaftRequest requestOf(Payload payload) {
+        if (payload instanceof CommandPayload command && command.request != null) {
+            var request = command.request;
+            command.request = null;
+            return request;
+        }
+        return parse(payload);
+    }
+
+    /** Returns the request of a normal entry; the default instance for a no-op or an entry of etcd's v2 API. */
+    public static InternalRaftRequest decode(Payload payload) {
+        return payload.bytes().length == 0 || V2Entry.parse(payload.bytes()) != null
+                ? InternalRaftRequest.getDefaultInstance()
+                : parse(payload);
+    }
+
+    private static InternalRaftRequest parse(Payload payload) {
+        try {
+            var in = CodedInputStream.newInstance(payload.bytes());
+            in.setRecursionLimit(RECURSION_LIMIT);
+            return InternalRaftRequest.parseFrom(in);
+        } catch (IOException e) {
+            throw unreadable(payload, e);
+        }
+    }
+
+    private static IllegalStateException unreadable(Payload payload, IOException cause) {
+        return new IllegalStateException("unreadable command of " + payload.bytes().length + " bytes", cause);
+    }
+
+    @Override
+    public byte[] bytes() {
+        return bytes;
+    }
+
+    /** Returns the id in the header, or in the legacy field if there is no header. */
+    public long requestId() {
+        return requestId;
+    }
+
+    /** Estimates the heap that the command uses until it is applied, in bytes. */
+    public long heldBytes() {
+        return 2L * bytes.length + OBJECTS_BYTES;
+    }
+
+    /** Returns the decoded request, and parses it again if it is not cached. */
+    public InternalRaftRequest request() {
+        var present = request;
+        return present == null ? parse(this) : present;
+    }
+}

@@ -1,0 +1,93 @@
+package io.actd.statemachine;
+
+import com.google.common.base.CaseFormat;
+import com.google.common.collect.Maps;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.statemachine.alarm.AlarmChange;
+import io.actd.statemachine.auth.AuthCommand;
+import io.actd.statemachine.auth.RoleCommands;
+import io.actd.statemachine.auth.TokenAdd;
+import io.actd.statemachine.auth.UserCommands;
+import io.actd.statemachine.cluster.ClusterCommands;
+import io.actd.statemachine.cluster.ManagedCommands;
+import io.actd.statemachine.history.Compact;
+import io.actd.statemachine.history.Undo;
+import io.actd.statemachine.kv.DeleteRange;
+import io.actd.statemachine.kv.Put;
+import io.actd.statemachine.kv.Txn;
+import io.actd.statemachine.lease.CheckpointLeases;
+import io.actd.statemachine.lease.LeaseGrant;
+import io.actd.statemachine.lease.LeaseRevoke;
+import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.InternalCommand;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.State;
+import io.actd.statemachine.quota.QuotaSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes the command of a log entry (spec FM-38). The compiler requires a case for each command in {@code command.proto}. */
+public final class Commands {
+    private static final Map<InternalRaftRequest.CommandCase, String> NAMES = Maps.immutableEnumMap(Maps.toMap(
+            List.of(InternalRaftRequest.CommandCase.values()),
+            type -> CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, type.name())));
+
+    /** A read that etcd has put into its log. No client of actd waits for its response. */
+    private record LoggedRead(InternalRaftRequest request) implements InternalCommand {
+
+        @Override
+        public Effect evaluate(State state, Permissions caller) {
+            return () -> Result.of(RangeResponse.newBuilder());
+        }
+    }
+
+    private Commands() {}
+
+    /** Returns null if this version does not know the command, or another field of the entry. */
+    public static @Nullable Command decode(InternalRaftRequest entry) {
+        if (!entry.getUnknownFields().asMap().isEmpty()) return null;
+        return switch (entry.getCommandCase()) {
+            case PUT -> new Put(entry.getPut(), entry.getPutOptions());
+            case DELETE_RANGE -> new DeleteRange(entry.getDeleteRange());
+            case TXN -> new Txn(entry.getTxn(), entry.getPutOptions());
+            case COMPACTION -> new Compact(entry.getCompaction());
+            case UNDO -> new Undo(entry.getUndo());
+            case QUOTA_SET -> new QuotaSet(entry.getQuotaSet());
+            case MEMBERSHIP_SET -> new ManagedCommands.Configure(entry.getMembershipSet(), entry.getUnixMillis());
+            case MEMBER_DRAIN -> new ManagedCommands.Drain(entry.getMemberDrain(), entry.getUnixMillis());
+            case MANAGED_UPDATE -> new ManagedCommands.Update(entry.getManagedUpdate(), entry.getUnixMillis());
+            case LEASE_GRANT ->
+                new LeaseGrant(entry.getLeaseGrant(), entry.getHeader().getID());
+            case LEASE_REVOKE -> new LeaseRevoke(entry.getLeaseRevoke(), entry.getLeaseGrantIdsList());
+            case LEASE_CHECKPOINT -> new CheckpointLeases(entry.getLeaseCheckpoint(), entry.getLeaseGrantIdsList());
+            case ALARM -> new AlarmChange(entry.getAlarm());
+            case AUTHENTICATE ->
+                new TokenAdd(entry.getAuthenticate(), entry.getHeader().getAuthRevision());
+            case AUTH_ENABLE -> new AuthCommand.Enable(entry.getAuthEnable());
+            case AUTH_DISABLE -> new AuthCommand.Disable(entry.getAuthDisable());
+            case AUTH_USER_ADD -> new UserCommands.Add(entry.getAuthUserAdd());
+            case AUTH_USER_DELETE -> new UserCommands.Delete(entry.getAuthUserDelete());
+            case AUTH_USER_CHANGE_PASSWORD -> new UserCommands.ChangePassword(entry.getAuthUserChangePassword());
+            case AUTH_USER_GRANT_ROLE -> new UserCommands.GrantRole(entry.getAuthUserGrantRole());
+            case AUTH_USER_REVOKE_ROLE -> new UserCommands.RevokeRole(entry.getAuthUserRevokeRole());
+            case AUTH_ROLE_ADD -> new RoleCommands.Add(entry.getAuthRoleAdd());
+            case AUTH_ROLE_DELETE -> new RoleCommands.Delete(entry.getAuthRoleDelete());
+            case AUTH_ROLE_GRANT_PERMISSION -> new RoleCommands.GrantPermission(entry.getAuthRoleGrantPermission());
+            case AUTH_ROLE_REVOKE_PERMISSION -> new RoleCommands.RevokePermission(entry.getAuthRoleRevokePermission());
+            case CLUSTER_VERSION_SET -> new ClusterCommands.SetVersion(entry.getClusterVersionSet());
+            case CLUSTER_MEMBER_ATTR_SET -> new ClusterCommands.SetAttributes(entry.getClusterMemberAttrSet());
+            case DOWNGRADE_INFO_SET -> new ClusterCommands.SetDowngrade(entry.getDowngradeInfoSet());
+            case RANGE, AUTH_STATUS, AUTH_USER_GET, AUTH_USER_LIST, AUTH_ROLE_GET, AUTH_ROLE_LIST ->
+                new LoggedRead(entry);
+            case DOWNGRADE_VERSION_TEST, COMMAND_NOT_SET -> null;
+        };
+    }
+
+    /** Returns the name of the command in metrics, such as {@code AuthUserAdd} (spec operations.md §8.1). */
+    static String name(InternalRaftRequest entry) {
+        return Objects.requireNonNull(NAMES.get(entry.getCommandCase()));
+    }
+}

@@ -1,0 +1,86 @@
+package io.actd.statemachine;
+
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.raft.EntryId;
+import io.actd.raft.SnapshotMetadata;
+import io.actd.statemachine.cluster.ClusterTable;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The index and term of the last applied entry, which every flush writes to bucket meta (spec FM-68). */
+public final class ConsistentIndex {
+    static final byte[] CONSISTENT_INDEX = RecordCodec.utf8("consistent_index");
+    static final byte[] TERM = RecordCodec.utf8("term");
+
+    /** [persistent] index of the last applied entry, monotonic; written last, so a reader that sees it sees the effects. */
+    private volatile long index;
+    /** [persistent] its term. */
+    private volatile long term;
+
+    /** [volatile] the index in the last flush batch; writer thread only. */
+    private long flushedIndex;
+
+    private ConsistentIndex() {}
+
+    static ConsistentIndex load(BufferedBackend backend) {
+        var loaded = new ConsistentIndex();
+        var entry = entry(backend.get(Bucket.META, CONSISTENT_INDEX), backend.get(Bucket.META, TERM));
+        loaded.advanceTo(entry.index(), entry.term());
+        loaded.flushedIndex = loaded.index;
+        return loaded;
+    }
+
+    long index() {
+        return index;
+    }
+
+    long term() {
+        return term;
+    }
+
+    void advanceTo(long newIndex, long newTerm) {
+        term = newTerm;
+        index = newIndex;
+    }
+
+    /**
+     * Buffers the index and term after everything applied so far. Returns false if nothing was applied since the last
+     * call.
+     */
+    boolean writeIfAdvanced(BufferedBackend backend) {
+        if (index == flushedIndex) return false;
+        backend.put(Bucket.META, CONSISTENT_INDEX, RecordCodec.uint64(index));
+        backend.put(Bucket.META, TERM, RecordCodec.uint64(term));
+        flushedIndex = index;
+        return true;
+    }
+
+    /** Reads the last applied entry, or {@link EntryId#ZERO} if the backend has no complete store. */
+    public static EntryId read(Backend engine) {
+        return entry(engine.get(Bucket.META, CONSISTENT_INDEX), engine.get(Bucket.META, TERM));
+    }
+
+    /** Reads the last applied entry and the membership as of that entry. */
+    public static SnapshotMetadata read(Backend.View view) {
+        var entry = entry(get(view, CONSISTENT_INDEX), get(view, TERM));
+        return new SnapshotMetadata(entry.index(), entry.term(), ClusterTable.readMembership(view));
+    }
+
+    /** Returns true for the record that holds the consistent index (spec FM-68). */
+    public static boolean isIndex(Bucket bucket, byte[] key) {
+        return bucket == Bucket.META && Arrays.equals(key, CONSISTENT_INDEX);
+    }
+
+    private static byte @Nullable [] get(Backend.View view, byte[] key) {
+        try (var records = view.scan(Bucket.META, key, null)) {
+            return records.next() && Arrays.equals(records.key(), key) ? records.value() : null;
+        }
+    }
+
+    private static EntryId entry(byte @Nullable [] index, byte @Nullable [] term) {
+        return new EntryId(term == null ? 0 : RecordCodec.uint64(term), index == null ? 0 : RecordCodec.uint64(index));
+    }
+}

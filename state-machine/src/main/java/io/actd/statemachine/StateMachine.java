@@ -1,0 +1,393 @@
+package io.actd.statemachine;
+
+import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.protocol.Feature;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.ServerVersion;
+import io.actd.raft.Entry;
+import io.actd.raft.Membership;
+import io.actd.raft.Payload;
+import io.actd.raft.SnapshotMetadata;
+import io.actd.raft.invariant.Invariant;
+import io.actd.statemachine.alarm.AlarmTable;
+import io.actd.statemachine.auth.AuthState;
+import io.actd.statemachine.auth.SimpleTokens;
+import io.actd.statemachine.cluster.ClusterTable;
+import io.actd.statemachine.cluster.ConfChangeEvaluator;
+import io.actd.statemachine.cluster.ConfChanges;
+import io.actd.statemachine.cluster.V2Entry;
+import io.actd.statemachine.deduplication.RequestDeduplicator;
+import io.actd.statemachine.lease.LeaseView;
+import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.State;
+import io.actd.statemachine.quota.QuotaTable;
+import io.actd.statemachine.range.ResponseHeaders;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated state machine: key-values, leases, alarms, members, cluster version and users. Applying the same
+ * entries in the same order gives the same state and the same results on every member.
+ *
+ * <p>This class applies entries and installs snapshots. {@link #read} serves queries, and {@link #maintenance}
+ * works on the store as a whole.
+ *
+ * <p>{@link #apply}, {@link #install}, {@link #beginFlush}, {@link #snapshotMetadata} and {@link #close} must be called
+ * by one writer thread. All other methods are thread-safe.
+ */
+public final class StateMachine implements AutoCloseable {
+    /**
+     * The member's settings that the state machine uses.
+     *
+     * @param quotaBytes the space quota, 0 or less for none (spec MT-5)
+     * @param minLeaseTtlSeconds the minimum TTL of a lease (spec L-2)
+     * @param maxLearners the maximum number of learners in the cluster (spec M-5)
+     * @param version the version of this server
+     */
+    public record Options(long quotaBytes, long minLeaseTtlSeconds, int maxLearners, ServerVersion version) {
+        /** No quota, leases of at least two seconds, one learner, and the version of this build. */
+        public static final Options DEFAULTS = new Options(0, 2, 1, ServerVersion.CURRENT);
+    }
+
+    private final Environment environment;
+    private final Options options;
+    private final ResponseHeaders headers;
+
+    /** Installing a snapshot replaces it. */
+    private volatile AppliedState current;
+
+    /** When the writer began the entry that it is applying; 0 between entries. */
+    private final AtomicLong applyingSinceNanos = new AtomicLong();
+
+    volatile Runnable onReadFailure = () -> {};
+
+    private StateMachine(AppliedState initial, Environment environment, Options options, ResponseHeaders headers) {
+        this.environment = environment;
+        this.options = options;
+        this.headers = headers;
+        this.current = initial;
+
+        initial.registerGauges(environment.memory());
+    }
+
+    /**
+     * Loads the state from a backend and takes ownership of it. Blocking I/O.
+     *
+     * @throws IllegalStateException if a record is malformed
+     * @throws java.io.UncheckedIOException if a record cannot be read
+     */
+    public static StateMachine open(
+            BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
+        return new StateMachine(
+                AppliedState.load(backend, environment, options, headers), environment, options, headers);
+    }
+
+    /** A store that is not in use: one that is ready to be installed, or one that was replaced. */
+    public static final class LoadedStore implements AutoCloseable {
+        private final AppliedState state;
+
+        private LoadedStore(AppliedState state) {
+            this.state = state;
+        }
+
+        /** Returns the last applied entry and the membership as of that entry. */
+        public SnapshotMetadata snapshotMetadata() {
+            return state.snapshotMetadata();
+        }
+
+        /**
+         * Waits for reads in progress, then closes the backend without flushing. Must not be called while this store is
+         * installed.
+         */
+        @Override
+        public void close() {
+            state.backend.discard();
+        }
+    }
+
+    /** Loads another store, so that it can be {@link #install installed}. Blocking I/O. */
+    public LoadedStore load(BufferedBackend other) {
+        return new LoadedStore(AppliedState.load(other, environment, options, headers));
+    }
+
+    /**
+     * Switches to a newer store that was received from the leader (§7).
+     *
+     * @return the replaced store, which must be closed once its last flush has completed
+     */
+    public LoadedStore install(LoadedStore newer) {
+        var before = current;
+        Invariant.check(
+                newer.state.consistentIndex.index() > before.consistentIndex.index(),
+                "installed-store-is-newer",
+                newer.state.consistentIndex.index(),
+                before.consistentIndex.index());
+        newer.state.store.operations().addAll(before.store.operations());
+        current = newer.state;
+        newer.state.registerGauges(environment.memory());
+        return new LoadedStore(before);
+    }
+
+    /**
+     * Returns the index of the last applied entry of any type, or 0 if there is none (consistent_index, spec FM-68).
+     * Monotonic.
+     */
+    public long appliedIndex() {
+        return current.consistentIndex.index();
+    }
+
+    /** Returns the store's revision, but advances only after {@link #appliedIndex} does. */
+    public long appliedRevision() {
+        return current.appliedRevision;
+    }
+
+    /** Returns the term of the entry at {@link #appliedIndex}. */
+    public long appliedTerm() {
+        return current.consistentIndex.term();
+    }
+
+    /** Returns the membership as of {@link #appliedIndex}. */
+    public Membership membership() {
+        return current.cluster.membership();
+    }
+
+    /** Returns the applied index, its term and the membership as one consistent value. */
+    public SnapshotMetadata snapshotMetadata() {
+        return current.snapshotMetadata();
+    }
+
+    /**
+     * Applies the next entry, whose index must be {@code appliedIndex() + 1}. Client errors are returned as values. Any
+     * exception is fatal for this member.
+     */
+    public ApplyResult apply(Entry entry) {
+        var consistentIndex = current.consistentIndex;
+        Invariant.check(
+                entry.index() == consistentIndex.index() + 1, "apply-in-order", entry.index(), consistentIndex.index());
+        applyingSinceNanos.setRelease(environment.clock().nanoTime() | 1);
+        var applied =
+                switch (entry.type()) {
+                    case NORMAL -> applyCommand(entry.payload());
+                    case CONF_CHANGE -> applyConfChange(entry.payload());
+                };
+        consistentIndex.advanceTo(entry.index(), entry.term());
+        current.appliedRevision = store().revision();
+        applyingSinceNanos.setRelease(0);
+        return applied;
+    }
+
+    /** Returns how long the writer has been applying its current entry, in nanoseconds; 0 if it is applying none. */
+    public long applyingNanos() {
+        long since = applyingSinceNanos.get();
+        return since == 0 ? 0 : Math.max(0, environment.clock().nanoTime() - since);
+    }
+
+    private ApplyResult applyCommand(Payload payload) {
+        if (payload.bytes().length == 0) return ApplyResult.NONE; // a new leader's no-op entry (§8, spec FM-15)
+        var v2Entry = payload instanceof CommandPayload ? null : V2Entry.parse(payload.bytes());
+        var entry = v2Entry == null ? CommandPayload.requestOf(payload) : v2Entry.toV3();
+        if (entry == null) return ApplyResult.NONE;
+        var state = current;
+        var command = Commands.decode(entry);
+        if (command == null) {
+            var fields = new TreeSet<>(entry.getUnknownFields().asMap().keySet());
+            for (var field : entry.getAllFields().keySet()) fields.add(field.getNumber());
+            throw state.cluster.unknown("a command with the fields " + fields);
+        }
+        long requestId = entry.hasHeader() ? entry.getHeader().getID() : entry.getID(); // spec FM-38
+        long revision = state.store.revision();
+        var result = execute(
+                requestId,
+                entry.getClientHash(),
+                v2Entry == null ? Commands.name(entry) : "",
+                () -> state.execute(command, entry));
+        state.times.record(entry.getUnixMillis(), revision, state.store.revision());
+        if (result.compacted()) state.times.trim(state.store.compactedRevision());
+        return result;
+    }
+
+    private ApplyResult applyConfChange(Payload payload) {
+        var change = ConfChanges.parse(payload.bytes());
+        var state = current;
+        var evaluator = new ConfChangeEvaluator(state.cluster, options.maxLearners());
+        return execute(change.getId(), 0, "", () -> AppliedState.apply(evaluator.evaluate(change, state)));
+    }
+
+    /** Observes what a command does to leases, members and history, so that it need not report that. */
+    private ApplyResult execute(long requestId, int clientHash, String name, Supplier<Operation.Result> command) {
+        var state = current;
+        var members = state.cluster.membership();
+        long compacted = state.store.compactedRevision();
+        try {
+            var result = command.get();
+            return new ApplyResult(
+                    requestId,
+                    requestId == 0 ? null : Outcome.success(result.response()),
+                    result.deferred(),
+                    result.events(),
+                    state.leases.commit(clientHash),
+                    members.equals(membership()) ? null : membership(),
+                    state.store.compactedRevision() != compacted,
+                    name);
+        } catch (RequestException e) {
+            return new ApplyResult(
+                    requestId, requestId == 0 ? null : e.toFailure(), null, null, List.of(), null, false, name);
+        }
+    }
+
+    /** Returns a flush batch with everything applied so far and the consistent index, or null if nothing is new. */
+    public BufferedBackend.@Nullable Flush beginFlush() {
+        var state = current;
+        state.times.writeIfChanged();
+        return state.consistentIndex.writeIfAdvanced(state.backend) ? state.backend.beginFlush() : null;
+    }
+
+    /** Returns the current state. Do not keep it, and use {@link #read} for anything that reads records. */
+    public State current() {
+        return current;
+    }
+
+    /**
+     * Runs a read, and runs it again if a compaction or an installed snapshot has invalidated it.
+     *
+     * @throws io.actd.persistence.backend.BackendClosedException if the member has closed its store
+     */
+    public <T> T read(Function<State, T> read) {
+        return readTables(read);
+    }
+
+    <T> T readTables(Function<? super AppliedState, T> read) {
+        while (true) {
+            var used = current;
+            long compacted = used.store.compactedRevision();
+            try {
+                return read.apply(used);
+            } catch (BackendClosedException e) {
+                if (used == current) throw e;
+            } catch (ReadCompactedException e) {
+                if (used.store.compactedRevision() == compacted)
+                    throw new IllegalStateException("a record is missing", e);
+            }
+        }
+    }
+
+    /** Returns the {@code unix_millis} for a command that is proposed now: 0 until all members know that field. */
+    public long proposalMillis() {
+        return proposalMillis(members().version());
+    }
+
+    /** Like {@link #proposalMillis()}, for a cluster whose members all support this version. */
+    public long proposalMillis(@Nullable ServerVersion version) {
+        return version != null && version.has(Feature.EXTENSIONS)
+                ? environment.clock().epochMillis()
+                : 0;
+    }
+
+    /** Returns the operations for hashing, copying, measuring and defragmenting the store. */
+    public StoreMaintenance maintenance() {
+        return new StoreMaintenance(this);
+    }
+
+    /** Returns whether a command that needs this much space would exceed this member's space quota (spec MT-6). */
+    public boolean exceedsQuota(long costBytes) {
+        return options.quotaBytes() > 0
+                && costBytes > 0
+                && current.backend.sizeBytes() + costBytes >= options.quotaBytes();
+    }
+
+    /** Returns the version of this member. */
+    public ServerVersion serverVersion() {
+        return options.version();
+    }
+
+    /** Returns the minimum TTL of leases granted through this member (spec L-2). */
+    public long minLeaseTtlSeconds() {
+        return options.minLeaseTtlSeconds();
+    }
+
+    /**
+     * Returns whether this store is known to be corrupt. It must not be read or applied to until a newer one is
+     * installed.
+     */
+    public boolean isCorrupt() {
+        return current.corrupt;
+    }
+
+    /** Sets the only listener that runs when {@link #takeReadFailure} has something to return. It must not block. */
+    public void setReadFailureListener(Runnable listener) {
+        onReadFailure = listener;
+    }
+
+    /** Returns the corruption that {@link #maintenance} has found in the current store since the last call, or null. */
+    public @Nullable String takeReadFailure() {
+        return current.readFailure.getAndSet(null);
+    }
+
+    /** Durably marks this store as corrupt. Blocking I/O. */
+    public void markCorrupt() {
+        current.markCorrupt();
+    }
+
+    /** Returns the current store. A caller that keeps it may find its backend closed after a snapshot is installed. */
+    public MvccStore store() {
+        return current.store;
+    }
+
+    /** Returns the leases of the current store. Do not keep the result. */
+    public LeaseView leases() {
+        return current.leases;
+    }
+
+    /** Returns the members of the current store. Do not keep the result. */
+    public ClusterTable members() {
+        return current.cluster;
+    }
+
+    /** Returns the alarms of the current store. Do not keep the result. */
+    public AlarmTable alarms() {
+        return current.alarms;
+    }
+
+    /** Returns the quotas of the current store. Do not keep the result. */
+    public QuotaTable quotas() {
+        return current.quotas;
+    }
+
+    /** Returns the results that the current store keeps for retries. Do not keep the result. */
+    public RequestDeduplicator requests() {
+        return current.requests;
+    }
+
+    /** Returns the current users, roles and permissions. */
+    public AuthState auth() {
+        return current.auth.current();
+    }
+
+    /** Returns the simple tokens of the current store. Do not keep the result. */
+    public SimpleTokens tokens() {
+        return current.auth.tokens();
+    }
+
+    /** Returns the heap used by records that are applied but not flushed, in bytes. */
+    public long bufferedBytes() {
+        return current.backend.bufferedBytes();
+    }
+
+    /** Flushes and closes the store. Call it after the last read has finished. */
+    @Override
+    public void close() {
+        var state = current;
+        state.times.writeIfChanged();
+        state.consistentIndex.writeIfAdvanced(state.backend);
+        state.backend.close();
+    }
+}

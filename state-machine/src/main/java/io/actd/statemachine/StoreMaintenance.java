@@ -1,0 +1,111 @@
+package io.actd.statemachine;
+
+import com.google.common.base.Throwables;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.HashKVRequest;
+import io.actd.protocol.api.HashKVResponse;
+import io.actd.protocol.api.HashResponse;
+import io.actd.raft.LogRollbackException;
+import java.io.UncheckedIOException;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+
+/**
+ * The operations on the store as a whole: hashes, views for snapshots, sizes and defragmentation. None of them changes
+ * the replicated state. Thread-safe, and still valid after a snapshot is installed.
+ */
+public record StoreMaintenance(StateMachine machine) {
+    /**
+     * The approximate size of the records outside bucket {@code key}: consistent index, members and cluster version.
+     */
+    private static final long METADATA_BYTES = 1024;
+
+    /** Serves HashKV, the hash of the key-value history (spec MT-15). Blocking I/O. */
+    public Outcome hashKv(HashKVRequest request) {
+        return serve(state -> {
+            var result = state.store.hashKv(request.getRevision());
+            if (result.error() != null) return Outcome.failure(result.error());
+            return Outcome.success(HashKVResponse.newBuilder()
+                    .setHeader(state.header(result.storeRevision()))
+                    .setHash(result.hash())
+                    .setCompactRevision(result.compactRevision())
+                    .setHashRevision(result.hashRevision())
+                    .build());
+        });
+    }
+
+    /**
+     * Serves Hash, the hash of all buckets. Members agree only if nothing is applied or compacted meanwhile (spec
+     * MT-14). Blocking I/O.
+     */
+    public Outcome hash() {
+        return serve(state -> {
+            long revision = state.store.revision(); // when hashing begins (spec H-2)
+            return Outcome.success(HashResponse.newBuilder()
+                    .setHeader(state.header(revision))
+                    .setHash(state.backend.hash())
+                    .build());
+        });
+    }
+
+    /** Returns a view of the last flush, which covers at least what was reported as durable. It must be closed. */
+    public Backend.View flushedView() {
+        return machine.readTables(state -> state.backend.flushedView());
+    }
+
+    /** Like {@link #flushedView}, with upper bounds for its size. */
+    public MvccStore.FlushedView flushedViewWithBounds() {
+        return machine.readTables(state -> state.store.flushedView());
+    }
+
+    /** Returns the physical size in bytes (spec MT-9). */
+    public long dbSizeBytes() {
+        return machine.store().sizeBytes();
+    }
+
+    /** Returns the part of {@link #dbSizeBytes} that is used by uncompacted records. */
+    public long dbSizeInUseBytes() {
+        var store = machine.store();
+        return Math.min(store.sizeInUseBytes() + METADATA_BYTES, store.sizeBytes());
+    }
+
+    /**
+     * Returns the space of deleted records to the file system, concurrently with reads and writes. Blocking I/O that
+     * may take long.
+     *
+     * @param pause see {@link MvccStore#defragment}
+     */
+    public void defragment(LongConsumer pause) {
+        scan(state -> {
+            state.store.defragment(pause);
+            return state;
+        });
+    }
+
+    /** Runs a pass over the store, and reports a wrong checksum or a missing file. A full disk is no reason to distrust the store. */
+    private <T> T scan(Function<AppliedState, T> read) {
+        return machine.readTables(state -> {
+            try {
+                return read.apply(state);
+            } catch (UncheckedIOException e) {
+                if (Throwables.getRootCause(e) instanceof LogRollbackException corruption) {
+                    state.readFailure.set(corruption.getMessage());
+                    machine.onReadFailure.run();
+                }
+                throw e;
+            }
+        });
+    }
+
+    private Outcome serve(Function<AppliedState, Outcome> read) {
+        try {
+            return scan(read);
+        } catch (BackendClosedException e) {
+            return Outcome.failure(EtcdError.STOPPED);
+        }
+    }
+}

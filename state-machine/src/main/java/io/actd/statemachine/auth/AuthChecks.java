@@ -1,0 +1,89 @@
+package io.actd.statemachine.auth;
+
+import com.google.protobuf.ByteString;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
+import io.actd.statemachine.lease.LeaseView;
+import io.actd.statemachine.operation.AuthInfo;
+import io.actd.statemachine.operation.Permissions;
+import java.util.function.Supplier;
+
+/**
+ * The permissions of one caller in one state.
+ *
+ * @param caller is asked only if a check needs it, and throws if the caller's token is invalid
+ * @param leases provides the keys of a lease, which determine who may use it
+ */
+public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseView leases, Mode mode)
+        implements Permissions {
+    private static final int PRELIMINARY_LEASE_KEYS = 8;
+
+    /** How strict the checks are. */
+    public enum Mode {
+        /** For a command that the applier checks again: checks only a few keys of a lease, so that it is quick. */
+        PRELIMINARY,
+        FULL,
+        /** For a read of keys, which also rejects an auth revision newer than this member's (spec A-24). */
+        CURRENT_REVISION
+    }
+
+    @Override
+    public AuthInfo identity() {
+        return caller.get();
+    }
+
+    @Override
+    public boolean isRoot() {
+        return auth.checkAdmin(identity()) == null;
+    }
+
+    @Override
+    public void requireRoot() {
+        RequestException.throwIfError(auth.checkAdmin(identity()));
+    }
+
+    @Override
+    public void requireUser() {
+        EtcdError.USER_EMPTY.throwIf(auth.enabled() && identity().user().isEmpty());
+    }
+
+    @Override
+    public void requireRead(KeyRange range) {
+        var identity = identity();
+        RequestException.throwIfError(auth.checkRead(identity, range.key(), range.end()));
+        EtcdError.AUTH_OLD_REVISION.throwIf(mode == Mode.CURRENT_REVISION
+                && auth.enabled()
+                && identity.authRevision() != auth.revision()
+                && !identity.equals(AuthInfo.MEMBER));
+    }
+
+    @Override
+    public void requireWrite(KeyRange range) {
+        RequestException.throwIfError(auth.checkWrite(identity(), range.key(), range.end()));
+    }
+
+    @Override
+    public void requireLeaseRead(long leaseId) {
+        requireKeysOf(leaseId, false);
+    }
+
+    @Override
+    public void requireLeaseWrite(long leaseId) {
+        requireKeysOf(leaseId, true);
+    }
+
+    /** Checks one key in each permitted range and skips the others, so a lease with millions of keys does not hold up the applier. */
+    private void requireKeysOf(long leaseId, boolean write) {
+        if (isRoot()) return;
+        int limit = mode == Mode.PRELIMINARY ? PRELIMINARY_LEASE_KEYS : Integer.MAX_VALUE;
+        var key = leases.ceilingKey(leaseId, ByteString.EMPTY);
+        for (int checked = 0; key != null && checked < limit; checked++) {
+            if (write) requireWrite(KeyRange.of(key, ByteString.EMPTY));
+            else requireRead(KeyRange.of(key, ByteString.EMPTY));
+            var end = auth.endOfPermission(identity().user(), write, key);
+            key = end == null ? null : leases.ceilingKey(leaseId, end);
+        }
+        requireUser();
+    }
+}

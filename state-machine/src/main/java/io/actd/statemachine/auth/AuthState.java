@@ -1,0 +1,276 @@
+package io.actd.statemachine.auth;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.auth.Permission;
+import io.actd.protocol.auth.Role;
+import io.actd.protocol.auth.User;
+import io.actd.statemachine.operation.AuthInfo;
+import io.actd.statemachine.operation.State;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import scala.collection.immutable.TreeMap;
+import scala.jdk.javaapi.CollectionConverters;
+import scala.math.Ordering;
+
+/** An immutable snapshot of the users, roles and permissions (spec auth.md). */
+public final class AuthState {
+    /** The name of the user that must exist, and of the role that has all permissions. */
+    public static final String ROOT = "root";
+
+    /** The objects of a user, a role, a granted role or a permission, without names and keys. */
+    private static final long ITEM_BYTES = 250;
+    /** A name is also kept as a string; a permission also as a range to read and one to write, each with an end. */
+    private static final long COPIES = 5;
+
+    private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
+
+    static final AuthState EMPTY = new AuthState(false, 1, emptyMap(), emptyMap(), 0);
+
+    /**
+     * A role with the ranges that it may read and write (spec A-16). Ranges are not merged per user, which would need
+     * memory for every combination of user and permission.
+     */
+    private static final class RolePermissions {
+        final Role role;
+        private volatile @Nullable KeyRanges read;
+        private volatile @Nullable KeyRanges write;
+        private volatile byte @Nullable [] digest;
+
+        RolePermissions(Role role) {
+            this.role = role;
+        }
+
+        KeyRanges read() {
+            var known = read;
+            if (known == null) read = known = ranges(Permission.Type.READ);
+            return known;
+        }
+
+        KeyRanges write() {
+            var known = write;
+            if (known == null) write = known = ranges(Permission.Type.WRITE);
+            return known;
+        }
+
+        byte[] digest() {
+            var known = digest;
+            if (known == null)
+                digest = known = Hashing.sha256().hashBytes(role.toByteArray()).asBytes();
+            return known;
+        }
+
+        private KeyRanges ranges(Permission.Type type) {
+            return KeyRanges.of(role.getKeyPermissionList().stream()
+                    .filter(one -> one.getPermType() == type || one.getPermType() == Permission.Type.READWRITE)
+                    .toList());
+        }
+    }
+
+    /**
+     * Hashes that show whether a user has changed. They depend only on replicated state, so all members compute the same ones.
+     *
+     * @param password changes with the password hash. It covers the secret salt, so it is of no use for guessing
+     * @param permissions covers the user's roles and their permissions
+     */
+    public record UserDigest(String password, String permissions) {}
+
+    private final boolean enabled;
+    private final long revision;
+    // Persistent maps: a change copies one path of the tree.
+    private final TreeMap<String, User> users;
+    private final TreeMap<String, RolePermissions> roles;
+    private final long heapBytes;
+
+    private AuthState(
+            boolean enabled,
+            long revision,
+            TreeMap<String, User> users,
+            TreeMap<String, RolePermissions> roles,
+            long heapBytes) {
+        this.enabled = enabled;
+        this.revision = revision;
+        this.users = users;
+        this.roles = roles;
+        this.heapBytes = heapBytes;
+    }
+
+    private static <V> TreeMap<String, V> emptyMap() {
+        return new TreeMap<>(Ordering.comparatorToOrdering(Comparator.<String>naturalOrder()));
+    }
+
+    private static <V> @Nullable V find(TreeMap<String, V> map, String name) {
+        var found = map.get(name);
+        return found.isEmpty() ? null : found.get();
+    }
+
+    /** An estimate of the heap that users and roles take, in bytes. */
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Estimates the heap of a message with this many users, roles, granted roles and permissions. */
+    static long heapBytes(Message message, int items) {
+        return COPIES * message.getSerializedSize() + ITEM_BYTES * items;
+    }
+
+    private static long heapBytes(@Nullable User user) {
+        return user == null ? 0 : heapBytes(user, 1 + user.getRolesCount());
+    }
+
+    private static long heapBytes(@Nullable Role role) {
+        return role == null ? 0 : heapBytes(role, 1 + role.getKeyPermissionCount());
+    }
+
+    /** Returns whether authentication is enabled. While it is not, every check passes. */
+    public boolean enabled() {
+        return enabled;
+    }
+
+    /** Returns the auth revision, which each change of users, roles or permissions increments (spec A-4). */
+    public long revision() {
+        return revision;
+    }
+
+    /** Returns the user with this name, or null if there is none. */
+    public @Nullable User user(String name) {
+        return find(users, name);
+    }
+
+    /** Returns the digest of the user with this name, or null if there is none. */
+    public @Nullable UserDigest digest(String name) {
+        var user = user(name);
+        if (user == null) return null;
+        var sha256 = Hashing.sha256().newHasher();
+        var password =
+                Hashing.sha256().hashBytes(user.getPassword().toByteArray()).asBytes();
+        sha256.putBytes(user.toBuilder().clearPassword().build().toByteArray());
+        for (var roleName : user.getRolesList()) {
+            var permissions = find(roles, roleName);
+            if (permissions != null) sha256.putBytes(permissions.digest());
+        }
+        return new UserDigest(
+                BASE64.encodeToString(password),
+                BASE64.encodeToString(sha256.hash().asBytes()));
+    }
+
+    /** Returns the role with this name, or null if there is none. */
+    public @Nullable Role role(String name) {
+        var permissions = find(roles, name);
+        return permissions == null ? null : permissions.role;
+    }
+
+    /** Returns the user names in ascending order. */
+    public Collection<String> userNames() {
+        return CollectionConverters.asJavaCollection(users.keys());
+    }
+
+    /** Returns the role names in ascending order. */
+    public Collection<String> roleNames() {
+        return CollectionConverters.asJavaCollection(roles.keys());
+    }
+
+    Stream<User> users() {
+        return CollectionConverters.asJavaCollection(users.values()).stream();
+    }
+
+    /** Returns null if the caller may perform root-only operations, otherwise the error (spec ). */
+    public @Nullable EtcdError checkAdmin(AuthInfo caller) {
+        if (!enabled) return null;
+        if (caller.user().isEmpty()) return EtcdError.USER_EMPTY;
+        var user = user(caller.user());
+        if (user == null) return EtcdError.USER_NOT_FOUND;
+        return isRoot(user) ? null : EtcdError.PERMISSION_DENIED;
+    }
+
+    /** Returns null if the caller may read all keys of the range, otherwise the error. */
+    public @Nullable EtcdError checkRead(AuthInfo caller, ByteString key, ByteString rangeEnd) {
+        return checkRange(caller, RolePermissions::read, key, rangeEnd);
+    }
+
+    /** Returns null if the caller may write all keys of the range, otherwise the error. */
+    public @Nullable EtcdError checkWrite(AuthInfo caller, ByteString key, ByteString rangeEnd) {
+        return checkRange(caller, RolePermissions::write, key, rangeEnd);
+    }
+
+    private @Nullable EtcdError checkRange(
+            AuthInfo caller, Function<RolePermissions, KeyRanges> allowed, ByteString key, ByteString rangeEnd) {
+        if (!enabled) return null;
+        if (caller.authRevision() == 0) return EtcdError.USER_EMPTY;
+        if (Long.compareUnsigned(caller.authRevision(), revision) < 0) return EtcdError.AUTH_OLD_REVISION; // spec A-24
+        var user = user(caller.user());
+        if (user == null) return EtcdError.PERMISSION_DENIED;
+        return isRoot(user) || KeyRanges.cover(ranges(user, allowed), key, rangeEnd)
+                ? null
+                : EtcdError.PERMISSION_DENIED;
+    }
+
+    /** Returns the end of a permitted range that contains the key, or null if it has no upper bound. The user must have that permission. */
+    @Nullable
+    ByteString endOfPermission(String user, boolean write, ByteString key) {
+        var end = KeyRanges.furthestEnd(
+                ranges(requireUser(user), write ? RolePermissions::write : RolePermissions::read), key.toByteArray());
+        return end == null ? null : ByteString.copyFrom(end);
+    }
+
+    private List<KeyRanges> ranges(User user, Function<RolePermissions, KeyRanges> allowed) {
+        var ranges = new ArrayList<KeyRanges>(user.getRolesCount());
+        for (var name : user.getRolesList()) {
+            var permissions = find(roles, name);
+            if (permissions != null) ranges.add(allowed.apply(permissions));
+        }
+        return ranges;
+    }
+
+    /** Returns the users and roles of a state. */
+    public static AuthState of(State state) {
+        return state.table(AuthTable.class).current();
+    }
+
+    User requireUser(String name) {
+        var user = user(name);
+        if (user == null) throw new RequestException(EtcdError.USER_NOT_FOUND);
+        return user;
+    }
+
+    Role requireRole(String name) {
+        var role = role(name);
+        if (role == null) throw new RequestException(EtcdError.ROLE_NOT_FOUND);
+        return role;
+    }
+
+    /** Returns whether this is the root user or role while auth is enabled, when it is needed to manage users. */
+    boolean isProtected(String name) {
+        return enabled && name.equals(ROOT);
+    }
+
+    static boolean isRoot(User user) {
+        return user.getRolesList().contains(ROOT);
+    }
+
+    /** Returns a copy with the same users and roles. The {@code with} methods preserve these two values. */
+    AuthState at(boolean newEnabled, long newRevision) {
+        return new AuthState(newEnabled, newRevision, users, roles, heapBytes);
+    }
+
+    /** Returns a copy with this user, or without it if {@code user} is null. */
+    AuthState withUser(String name, @Nullable User user) {
+        var changed = user == null ? users.removed(name) : users.updated(name, user);
+        return new AuthState(enabled, revision, changed, roles, heapBytes - heapBytes(user(name)) + heapBytes(user));
+    }
+
+    /** Returns a copy with this role, or without it if {@code role} is null. */
+    AuthState withRole(String name, @Nullable Role role) {
+        var changed = role == null ? roles.removed(name) : roles.updated(name, new RolePermissions(role));
+        return new AuthState(enabled, revision, users, changed, heapBytes - heapBytes(role(name)) + heapBytes(role));
+    }
+}

@@ -1,0 +1,117 @@
+package io.actd.statemachine.auth;
+
+import com.google.protobuf.Message;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.auth.Role;
+import io.actd.protocol.auth.User;
+import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.State;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Stores the users and roles (spec FM-71). Modified by the writer thread; {@link #current} may be called from any
+ * thread.
+ */
+public final class AuthTable {
+    private static final byte[] ENABLED = RecordCodec.utf8("authEnabled");
+    private static final byte[] REVISION = RecordCodec.utf8("authRevision");
+
+    private final BufferedBackend backend;
+    private final SimpleTokens tokens;
+    private volatile AuthState state = AuthState.EMPTY;
+
+    private AuthTable(BufferedBackend backend, SimpleTokens tokens) {
+        this.backend = backend;
+        this.tokens = tokens;
+    }
+
+    public static AuthTable load(BufferedBackend backend, SimpleTokens tokens) {
+        var table = new AuthTable(backend, tokens);
+        backend.forEach(
+                Bucket.AUTH_USERS,
+                (key, record) -> table.state = table.current()
+                        .withUser(RecordCodec.text(key), RecordCodec.parse(User.parser(), record, Bucket.AUTH_USERS)));
+        backend.forEach(
+                Bucket.AUTH_ROLES,
+                (key, record) -> table.state = table.current()
+                        .withRole(RecordCodec.text(key), RecordCodec.parse(Role.parser(), record, Bucket.AUTH_ROLES)));
+        var enabled = backend.get(Bucket.AUTH, ENABLED);
+        var revision = backend.get(Bucket.AUTH, REVISION);
+        table.state = table.current()
+                .at(
+                        enabled != null && enabled.length == 1 && enabled[0] == 1,
+                        revision == null ? AuthState.EMPTY.revision() : RecordCodec.uint64(revision));
+        return table;
+    }
+
+    public AuthState current() {
+        return state;
+    }
+
+    /** Returns the simple tokens. They belong to one store: after a snapshot is installed, clients must authenticate again. */
+    public SimpleTokens tokens() {
+        return tokens;
+    }
+
+    /** Returns the effect that makes a change, and responds with the message that {@code withHeader} returns. */
+    static Command.Effect change(
+            State state, Function<ResponseHeader, Message.Builder> withHeader, Consumer<AuthTable> change) {
+        return () -> {
+            change.accept(state.table(AuthTable.class));
+            return Operation.Result.of(withHeader.apply(state.header()));
+        };
+    }
+
+    void setEnabled(boolean on) {
+        if (on == state.enabled()) return;
+        backend.put(Bucket.AUTH, ENABLED, new byte[] {(byte) (on ? 1 : 0)});
+        var next = current().at(on, current().revision());
+        if (on) state = next;
+        else publishNextRevision(next);
+        if (!on) tokens.clear();
+    }
+
+    void put(User user) {
+        publishNextRevision(write(state, user));
+    }
+
+    void removeUser(String name) {
+        backend.delete(Bucket.AUTH_USERS, RecordCodec.utf8(name));
+        publishNextRevision(state.withUser(name, null));
+        tokens.removeAllOf(name);
+    }
+
+    void put(Role role) {
+        backend.put(Bucket.AUTH_ROLES, role.getName().toByteArray(), role.toByteArray());
+        publishNextRevision(state.withRole(role.getName().toStringUtf8(), role));
+    }
+
+    /**
+     * Removes a role.
+     *
+     * @param changed the users that had the role, already without it
+     */
+    void removeRole(String name, List<User> changed) {
+        backend.delete(Bucket.AUTH_ROLES, RecordCodec.utf8(name));
+        var next = state.withRole(name, null);
+        for (var user : changed) next = write(next, user);
+        publishNextRevision(next);
+    }
+
+    private AuthState write(AuthState before, User user) {
+        backend.put(Bucket.AUTH_USERS, user.getName().toByteArray(), user.toByteArray());
+        return before.withUser(user.getName().toStringUtf8(), user);
+    }
+
+    /** Publishes the state under the next auth revision. */
+    private void publishNextRevision(AuthState next) {
+        backend.put(Bucket.AUTH, REVISION, RecordCodec.uint64(next.revision() + 1));
+        state = next.at(next.enabled(), next.revision() + 1);
+    }
+}

@@ -1,0 +1,88 @@
+package io.actd.statemachine.auth;
+
+import com.google.protobuf.ByteString;
+import io.actd.protocol.auth.Permission;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The union of several permissions' ranges, as ascending intervals that neither overlap nor touch. Every covered range
+ * therefore lies within a single interval, which a binary search finds. Immutable.
+ */
+final class KeyRanges {
+    private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
+
+    /** {@code end} is exclusive, and null for no upper bound. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Interval(byte[] start, byte @Nullable [] end) {}
+
+    private final Interval[] intervals;
+
+    private KeyRanges(Interval[] intervals) {
+        this.intervals = intervals;
+    }
+
+    static KeyRanges of(List<Permission> permissions) {
+        var given = new ArrayList<Interval>(permissions.size());
+        for (var one : permissions) {
+            given.add(new Interval(one.getKey().toByteArray(), end(one.getKey(), one.getRangeEnd())));
+        }
+        given.sort((a, b) -> Arrays.compareUnsigned(a.start, b.start));
+        var merged = new ArrayList<Interval>();
+        for (var next : given) {
+            var last = merged.isEmpty() ? null : merged.getLast();
+            if (last == null || (last.end != null && Arrays.compareUnsigned(last.end, next.start) < 0))
+                merged.add(next);
+            else if (reaches(next.end, last.end)) merged.set(merged.size() - 1, new Interval(last.start, next.end));
+        }
+        return new KeyRanges(merged.toArray(Interval[]::new));
+    }
+
+    /** True if these together cover every key of the range, and {@code key} itself even if the range is empty (spec A-16). */
+    static boolean cover(List<KeyRanges> all, ByteString key, ByteString rangeEnd) {
+        var uncovered = key.toByteArray();
+        var end = rangeEnd.isEmpty() ? uncovered : end(key, rangeEnd);
+        while (true) {
+            var reached = furthestEnd(all, uncovered);
+            if (reached == null) return true;
+            if (reaches(uncovered, reached)) return false;
+            if (reaches(reached, end)) return true;
+            uncovered = reached;
+        }
+    }
+
+    /** Returns the furthest end of the intervals that contain the key: null for no upper bound, and the key if there is no such interval. */
+    static byte @Nullable [] furthestEnd(List<KeyRanges> all, byte[] key) {
+        var reached = key;
+        for (var ranges : all) {
+            var interval = ranges.lastNotAfter(key);
+            if (interval == null) continue;
+            if (interval.end == null) return null;
+            if (!reaches(reached, interval.end)) reached = interval.end;
+        }
+        return reached;
+    }
+
+    private @Nullable Interval lastNotAfter(byte[] key) {
+        int low = 0;
+        int high = intervals.length;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (Arrays.compareUnsigned(intervals[middle].start, key) <= 0) low = middle + 1;
+            else high = middle;
+        }
+        return low == 0 ? null : intervals[low - 1];
+    }
+
+    /** Returns the exclusive end of a range as in spec K-1 to K-3. For a single key, that is its successor. */
+    private static byte @Nullable [] end(ByteString key, ByteString rangeEnd) {
+        if (rangeEnd.equals(OPEN_END)) return null;
+        return (rangeEnd.isEmpty() ? key.concat(OPEN_END) : rangeEnd).toByteArray();
+    }
+
+    private static boolean reaches(byte @Nullable [] end, byte @Nullable [] other) {
+        return end == null || (other != null && Arrays.compareUnsigned(end, other) >= 0);
+    }
+}

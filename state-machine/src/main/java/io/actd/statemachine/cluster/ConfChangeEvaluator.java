@@ -1,0 +1,165 @@
+package io.actd.statemachine.cluster;
+
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.ManagedChange;
+import io.actd.protocol.api.Member;
+import io.actd.protocol.extension.MembershipEvent;
+import io.actd.protocol.wal.ConfChange;
+import io.actd.raft.invariant.Invariant;
+import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.State;
+import java.util.Collections;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Evaluates conf changes like commands (spec cluster.md). A rejected change has no effect, on any member.
+ *
+ * @param localMaxLearners the limit that applies until the cluster carries limits in the log
+ */
+public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
+    /** Returns the effect of a change, or throws {@link io.actd.protocol.RequestException}. */
+    public Command.Effect evaluate(ConfChange change, State state) {
+        var unknownFields = change.getUnknownFields().asMap().keySet();
+        if (!unknownFields.isEmpty()) throw cluster.unknown("a conf change with the fields " + unknownFields);
+        long id = change.getNodeId();
+        EtcdError.MEMBER_NOT_FOUND.throwIf(cluster.wasRemoved(id)); // spec H-7, M-8
+        var context = context(change);
+        var managed = context.managed();
+        var effect = managed == null ? manual(change.getType(), id, context) : managed(managed, context);
+        return ClusterCommands.change(state, same -> {
+            var voters = cluster.membership().voters();
+            effect.run();
+            if (cluster.managed().isEnabled())
+                record(
+                        managed,
+                        cluster.wasRemoved(id) ? id : context.replaces(),
+                        !voters.equals(cluster.membership().voters()));
+        });
+    }
+
+    /** Like {@link #evaluate}, for a change in etcd's log. The effect modifies only the members. */
+    Runnable evaluateManual(ConfChange change) {
+        EtcdError.MEMBER_NOT_FOUND.throwIf(cluster.wasRemoved(change.getNodeId()));
+        return manual(change.getType(), change.getNodeId(), context(change));
+    }
+
+    /** @param managed null for a manual change, which ends a move if it has changed the voters */
+    private void record(@Nullable ManagedChange managed, long removedId, boolean votersChanged) {
+        if (managed == null) {
+            cluster.managed().update(next -> next.removeZones(removedId)
+                    .setMovingFrom(votersChanged ? 0 : next.getMovingFrom()));
+            return;
+        }
+        cluster.managed().update(managed.getEvent().toBuilder(), next -> {
+            next.removeZones(removedId);
+            if (managed.getEvent().getAction() != MembershipEvent.Action.JOIN)
+                next.setMovingFrom(managed.getMovingFrom());
+            // The replacement of a lost disk takes a vote away, which may complete a move.
+            else if (cluster.membership().voters().size() == next.getSettings().getVoters()) next.clearMovingFrom();
+        });
+    }
+
+    private Runnable manual(ConfChange.Type type, long id, MemberJson.Context context) {
+        return switch (type) {
+            case AddNode -> context.promote() ? promote(cluster.require(id)) : add(context, false);
+            case AddLearnerNode -> context.replaces() == 0 ? add(context, true) : replace(context);
+            case UpdateNode ->
+                context.disk() == 0
+                        ? update(cluster.require(id), context.member())
+                        : bind(cluster.require(id), context.disk());
+            case RemoveNode -> remove(cluster.require(id));
+        };
+    }
+
+    private Runnable managed(ManagedChange change, MemberJson.Context context) {
+        EtcdError.MEMBERSHIP_NOT_MANAGED.throwIf(!cluster.managed().isEnabled());
+        var action = change.getEvent().getAction();
+        if (action == MembershipEvent.Action.JOIN)
+            return join(context.member().toBuilder().setIsLearner(true).build(), context.replaces());
+        EtcdError.MEMBERSHIP_CHANGED.throwIf(
+                change.getVersion() != cluster.managed().get().getVersion());
+        var member = cluster.require(context.member().getID());
+        return switch (action) {
+            case PROMOTE -> promote(member);
+            case DEMOTE ->
+                () -> cluster.put(member.toBuilder().setIsLearner(true).build());
+            case REMOVE -> remove(member);
+            default -> throw new RequestException(EtcdError.INVALID_REQUEST);
+        };
+    }
+
+    private Runnable join(Member replica, long lostId) {
+        cluster.checkJoin(replica, lostId);
+        var registration = new MemberRegistration(replica.getID(), false);
+        return lostId == 0
+                ? () -> cluster.put(replica, registration)
+                : () -> cluster.replace(lostId, replica, registration);
+    }
+
+    private Runnable add(MemberJson.Context context, boolean learner) {
+        var member = context.member().toBuilder().setIsLearner(learner).build();
+        EtcdError.MEMBER_EXISTS.throwIf(cluster.find(member.getID()) != null);
+        requireUnusedPeerUrls(member);
+        boolean ofActd = cluster.allows(Feature.EXTENSIONS); // false for the initial members, and in etcd's logs
+        int maxLearners = ofActd ? Math.max(1, context.maxLearners()) : localMaxLearners;
+        EtcdError.TOO_MANY_LEARNERS.throwIf(
+                learner && !cluster.managed().isEnabled() && cluster.regularLearnerCount() >= maxLearners); // spec M-5
+        return () -> cluster.put(member, ofActd ? MemberRegistration.AWAITING_DISK : MemberRegistration.DEFAULT);
+    }
+
+    /** Binds a member to its first disk. A later disk must replace the member instead. */
+    private Runnable bind(Member member, long disk) {
+        EtcdError.MEMBER_EXISTS.throwIf(!cluster.registrationOf(member.getID()).isAwaitingDisk());
+        return () -> cluster.put(member, new MemberRegistration(disk, false));
+    }
+
+    private Runnable promote(Member member) {
+        EtcdError.MEMBER_NOT_LEARNER.throwIf(!member.getIsLearner()); // spec M-10
+        var disk = cluster.registrationOf(member.getID()).disk();
+        return () -> cluster.put(member.toBuilder().setIsLearner(false).build(), new MemberRegistration(disk, false));
+    }
+
+    /** Replaces a lost member. Only one replacement may be in progress, because each costs a vote until the new member has caught up. */
+    private Runnable replace(MemberJson.Context context) {
+        var replacement = context.member().toBuilder().setIsLearner(true).build();
+        EtcdError.MEMBER_EXISTS.throwIf(cluster.find(replacement.getID()) != null);
+        long lostId = context.replaces();
+        boolean autoPromote = !cluster.require(lostId).getIsLearner() || cluster.isAutoPromote(lostId);
+        for (var other : cluster.all())
+            EtcdError.TOO_MANY_LEARNERS.throwIf(other.getID() != lostId && cluster.isAutoPromote(other.getID()));
+        return () -> cluster.replace(lostId, replacement, new MemberRegistration(replacement.getID(), autoPromote));
+    }
+
+    /** Updates only the peer URLs (spec M-9). */
+    private Runnable update(Member member, Member wanted) {
+        requireUnusedPeerUrls(wanted);
+        return () -> cluster.put(member.toBuilder()
+                .clearPeerURLs()
+                .addAllPeerURLs(wanted.getPeerURLsList())
+                .build());
+    }
+
+    private Runnable remove(Member member) {
+        return () -> cluster.remove(member.getID());
+    }
+
+    /** Spec M-4. */
+    private void requireUnusedPeerUrls(Member candidate) {
+        for (var other : cluster.all()) {
+            EtcdError.PEER_URL_EXISTS.throwIf(other.getID() != candidate.getID()
+                    && !Collections.disjoint(other.getPeerURLsList(), candidate.getPeerURLsList()));
+        }
+    }
+
+    private static MemberJson.Context context(ConfChange change) {
+        long id = change.getNodeId();
+        if (change.getContext().isEmpty())
+            return MemberJson.Context.of(Member.newBuilder().setID(id).build());
+        var context = MemberJson.context(change.getContext().toByteArray());
+        long named = context.member().getID();
+        Invariant.check(named == id, "conf-change-names-one-member", named, id);
+        return context;
+    }
+}

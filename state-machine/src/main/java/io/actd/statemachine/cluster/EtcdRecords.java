@@ -1,0 +1,48 @@
+package io.actd.statemachine.cluster;
+
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.protocol.ServerVersion;
+import io.actd.protocol.lease.Lease;
+import java.util.Arrays;
+
+/**
+ * Produces records as etcd would write them. actd's records are the same, except that its cluster version also
+ * identifies actd's features.
+ */
+public final class EtcdRecords {
+    private EtcdRecords() {}
+
+    /** Writes the record of a lease with its full TTL remaining. */
+    public static void lease(long leaseId, long ttlSeconds, RevisionRecords.BucketWriter store) {
+        var lease = Lease.newBuilder().setID(leaseId).setTTL(ttlSeconds).build();
+        store.put(Bucket.LEASE, RecordCodec.uint64(leaseId), lease.toByteArray());
+    }
+
+    /** Decodes the lease id from a key of bucket {@code lease}. */
+    public static long leaseId(byte[] key) {
+        return RecordCodec.uint64(key);
+    }
+
+    /**
+     * Returns the value that etcd would store for this record. During a downgrade, etcd's cluster version is the target
+     * version.
+     */
+    public static byte[] value(Backend.View store, Bucket bucket, byte[] key, byte[] value) {
+        if (!isVersion(bucket, key)) return value;
+        try (var records = store.scan(Bucket.CLUSTER, ClusterTable.DOWNGRADE, null)) {
+            if (records.next() && Arrays.equals(records.key(), ClusterTable.DOWNGRADE)) {
+                var downgrade = MemberJson.downgrade(records.value());
+                if (downgrade.getEnabled()) return RecordCodec.utf8(downgrade.getTargetVersion());
+            }
+        }
+        return RecordCodec.utf8(ServerVersion.parse(RecordCodec.text(value)).toEtcdVersion());
+    }
+
+    /** Returns whether this is the key of the cluster version. */
+    public static boolean isVersion(Bucket bucket, byte[] key) {
+        return bucket == Bucket.CLUSTER && Arrays.equals(key, ClusterTable.CLUSTER_VERSION);
+    }
+}

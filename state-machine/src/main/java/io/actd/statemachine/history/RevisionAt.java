@@ -1,0 +1,64 @@
+package io.actd.statemachine.history;
+
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.extension.RevisionAtRequest;
+import io.actd.protocol.extension.RevisionAtResponse;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.Query;
+import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.State;
+import java.time.Instant;
+
+/**
+ * Returns the revision that was current at a time; for a future time, the current one. Fails with
+ * {@link EtcdError#TIME_COMPACTED} or {@link EtcdError#TIME_UNKNOWN} if that revision cannot be read or is not known.
+ */
+public record RevisionAt(RevisionAtRequest request) implements Query {
+
+    @Override
+    public Policy policy() {
+        return Changes.policy(request.getSerializable());
+    }
+
+    @Override
+    public void validate(RequestLimits limits) {}
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        caller.requireUser();
+    }
+
+    @Override
+    public Cost cost(State state) {
+        return Cost.PAGE;
+    }
+
+    @Override
+    public Result read(State state, Permissions caller) {
+        long millis = request.getUnixMillis();
+        long nowMillis = state.clock().epochMillis();
+        var recorded = RevisionTimes.of(state).spans();
+        var spans = TimeSpan.plausible(recorded, nowMillis);
+        long compacted = state.store().compactedRevision();
+        long revision = state.store().revision();
+        var response = RevisionAtResponse.newBuilder().setHeader(state.header(revision));
+        int ended = TimeSpan.countEnded(spans, millis);
+        if (millis >= nowMillis && ended == spans.size()) return Result.of(response.setRevision(revision));
+        if (ended > 0 && spans.get(ended - 1).revision() >= compacted) {
+            var found = spans.get(ended - 1);
+            // The earliest time at which a later revision may have been written.
+            long next = ended < spans.size() ? spans.get(ended).firstMillis() : found.lastMillis();
+            if (next <= millis && found.revision() < recorded.getLast().revision())
+                response.setPrecisionMillis(millis - next + 1);
+            return Result.of(response.setRevision(found.revision()));
+        }
+        var oldest = spans.stream()
+                .filter(span -> span.revision() >= compacted)
+                .map(span -> "the oldest time that can be read is " + Instant.ofEpochMilli(span.lastMillis())
+                        + ", at revision " + span.revision())
+                .findFirst();
+        boolean gone = ended > 0 || RevisionTimes.of(state).millisOf(compacted) > 0;
+        throw new RequestException(gone ? EtcdError.TIME_COMPACTED : EtcdError.TIME_UNKNOWN, oldest.orElse(""));
+    }
+}

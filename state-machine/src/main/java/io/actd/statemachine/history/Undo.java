@@ -1,0 +1,91 @@
+package io.actd.statemachine.history;
+
+import com.google.protobuf.ByteString;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.persistence.mvcc.WriteTxn;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.extension.UndoRequest;
+import io.actd.protocol.mvcc.Event;
+import io.actd.statemachine.alarm.AlarmTable;
+import io.actd.statemachine.kv.Put;
+import io.actd.statemachine.lease.LeaseTable;
+import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.State;
+import io.actd.statemachine.quota.QuotaCheck;
+import java.util.LinkedHashSet;
+
+/**
+ * Atomically restores a range to its content at a revision. It passes over its {@link UndoPlan} twice, to check and to write, so
+ * that its values are never all in memory.
+ */
+public record Undo(UndoRequest request) implements Command {
+    /** A restored key is still in the index, which only adds a revision to it. It may also rejoin a lease. */
+    private static final long RESTORED_KEY_HEAP_BYTES = 150;
+
+    /** Its cost is taken from a state that has all revisions which the client knows. NOSPACE blocks it only if it puts a key. */
+    @Override
+    public Policy policy() {
+        return Policy.write(
+                        Priority.BULK, AuditKind.WRITE, Feature.EXTENSIONS, BlockedBy.CORRUPT, Idempotence.DEDUPLICATED)
+                .with(Consistency.LINEARIZABLE);
+    }
+
+    @Override
+    public void validate(RequestLimits limits) {
+        EtcdError.KEY_NOT_PROVIDED.throwIf(request.getKey().isEmpty());
+    }
+
+    /** The leases of the restored keys are checked when it is evaluated. */
+    @Override
+    public void authorize(Permissions caller, State state) {
+        var range = KeyRange.of(request.getKey(), request.getRangeEnd());
+        caller.requireWrite(range);
+        caller.requireRead(range);
+    }
+
+    /** Rejects an undo that cannot succeed, which keeps it out of the log unless it has a request ID. */
+    @Override
+    public Cost cost(State state) {
+        var extent = new UndoPlan(request, state).check();
+        return Cost.ofState(
+                Put.OVERHEAD_BYTES * extent.oldKeys() + extent.oldBytes(),
+                RESTORED_KEY_HEAP_BYTES * extent.oldKeys() + 2 * extent.oldKeyBytes());
+    }
+
+    @Override
+    public Effect evaluate(State state, Permissions caller) {
+        var plan = new UndoPlan(request, state);
+        plan.check();
+        var usedLeases = new LinkedHashSet<Long>();
+        var quotas = new QuotaCheck(state);
+        var response = plan.forEach(change -> {
+            var kv = change.getKv();
+            if (kv.getLease() != 0) usedLeases.add(kv.getLease());
+            if (change.getType() == Event.EventType.DELETE) quotas.delete(kv.getKey());
+            else quotas.put(kv.getKey(), kv.getValue().size());
+        });
+        usedLeases.forEach(caller::requireLeaseWrite);
+        long puts = response.getCreated() + response.getUpdated();
+        // An undo that only deletes is a way out of NOSPACE, like any other delete.
+        EtcdError.NO_SPACE.throwIf(puts > 0 && AlarmTable.of(state).any(AlarmType.NOSPACE));
+        quotas.check();
+        return () -> {
+            var txn = state.store().write();
+            if (puts + response.getDeleted() > 0) plan.forEach(change -> write(change, txn, LeaseTable.of(state)));
+            var events = RevisionEvents.commit(txn);
+            return new Result(response.setHeader(state.header()).build(), null, events);
+        };
+    }
+
+    private static void write(Event change, WriteTxn txn, LeaseTable leases) {
+        var kv = change.getKv();
+        if (change.getType() == Event.EventType.DELETE) txn.delete(KeyRange.of(kv.getKey(), ByteString.EMPTY));
+        else txn.put(kv.getKey(), kv.getValue(), kv.getLease());
+        leases.attach(kv.getKey(), kv.getLease());
+    }
+}

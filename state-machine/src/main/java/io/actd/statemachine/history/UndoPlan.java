@@ -1,0 +1,105 @@
+package io.actd.statemachine.history;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.RangeHistory;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.extension.UndoRequest;
+import io.actd.protocol.extension.UndoResponse;
+import io.actd.protocol.mvcc.Event;
+import io.actd.protocol.mvcc.KeyValue;
+import io.actd.statemachine.lease.LeaseTable;
+import io.actd.statemachine.lease.LeaseView;
+import io.actd.statemachine.operation.State;
+import java.util.function.Consumer;
+
+/** The changes with which an undo restores its range, as of the store's revision when the plan is created. */
+final class UndoPlan {
+    // Other commands wait while an undo is applied. All members must have the same limits.
+    static final int MAX_KEYS = 100_000;
+    static final int MAX_RANGE_KEYS = 1_000_000;
+    static final long MAX_BYTES = 128 << 20;
+
+    private static final int MAX_NAMED_KEY_BYTES = 256;
+
+    final long revision;
+    private final UndoRequest request;
+    private final MvccStore store;
+    private final LeaseView leases;
+    private final RangeHistory history;
+
+    UndoPlan(UndoRequest request, State state) {
+        this.request = request;
+        this.store = state.store();
+        this.leases = LeaseTable.of(state);
+        this.revision = store.revision();
+        this.history = store.rangeHistory(KeyRange.of(request.getKey(), request.getRangeEnd()));
+    }
+
+    /** Returns the extent of the undo, or throws {@link RequestException} if it is not possible. Reads only the index. */
+    RangeHistory.Extent check() {
+        long to = request.getToRevision();
+        long since = request.getUnchangedSince();
+        boolean guarded = since != 0 || !request.getDryRun();
+        EtcdError.KEY_NOT_PROVIDED.throwIf(request.getKey().isEmpty());
+        EtcdError.INVALID_REQUEST.throwIf(to < 1, "to_revision must be positive");
+        EtcdError.FUTURE_REVISION.throwIf(Math.max(to, since) > revision);
+        EtcdError.INVALID_REQUEST.throwIf(
+                guarded && since < to, "unchanged_since must be the revision of a dry run, and not before to_revision");
+        EtcdError.COMPACTED.throwIf(to < store.compactedRevision());
+        long keys = store.count(KeyRange.of(request.getKey(), request.getRangeEnd()));
+        EtcdError.UNDO_TOO_LARGE.throwIf(
+                keys > MAX_RANGE_KEYS,
+                "the range has " + keys + " keys, and the limit is " + MAX_RANGE_KEYS + "; undo smaller ranges");
+        var changed = guarded ? history.firstChangedAfter(since) : null;
+        if (changed != null)
+            throw new RequestException(EtcdError.UNDO_CONFLICT, quote(changed) + " changed after revision " + since);
+        var extent = history.extent(to, revision);
+        EtcdError.UNDO_TOO_LARGE.throwIf(
+                extent.keys() > MAX_KEYS || extent.bytes() > MAX_BYTES,
+                extent.keys() + " keys with " + extent.bytes() + " bytes have changed, and the limits are " + MAX_KEYS
+                        + " keys and " + MAX_BYTES + " bytes; undo smaller ranges");
+        return extent;
+    }
+
+    private static String quote(ByteString key) {
+        var start = key.substring(0, Math.min(key.size(), MAX_NAMED_KEY_BYTES));
+        return '"' + TextFormat.escapeBytes(start) + (start.size() < key.size() ? "...\"" : "\"");
+    }
+
+    /**
+     * Passes each change to {@code action} in key order, and returns their numbers. In an event, {@code kv} is the old
+     * key-value and {@code prev_kv} the current one. Blocking I/O.
+     */
+    UndoResponse.Builder forEach(Consumer<Event> action) {
+        var counts = UndoResponse.newBuilder();
+        history.differences(request.getToRevision(), revision, difference -> {
+            var old = difference.earlier();
+            var current = difference.later();
+            var event = Event.newBuilder();
+            if (current != null) event.setPrevKv(current);
+            if (old == null) {
+                counts.setDeleted(counts.getDeleted() + 1);
+                event.setType(Event.EventType.DELETE)
+                        .setKv(KeyValue.newBuilder().setKey(event.getPrevKv().getKey()));
+            } else if (current != null
+                    && old.getValue().equals(current.getValue())
+                    && old.getLease() == current.getLease()) {
+                return;
+            } else if (old.getLease() != 0 && leases.find(old.getLease()) == null) {
+                // Without its lease the key would never expire: a restored lock would be held forever.
+                counts.setSkipped(counts.getSkipped() + 1);
+                return;
+            } else {
+                if (current == null) counts.setCreated(counts.getCreated() + 1);
+                else counts.setUpdated(counts.getUpdated() + 1);
+                event.setKv(old);
+            }
+            action.accept(event.build());
+        });
+        return counts;
+    }
+}

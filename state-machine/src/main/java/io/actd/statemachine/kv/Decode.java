@@ -1,0 +1,58 @@
+package io.actd.statemachine.kv;
+
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.kubernetes.KubernetesDecoder;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.extension.DecodeRequest;
+import io.actd.protocol.extension.DecodeResponse;
+import io.actd.protocol.extension.DecodedValue;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.Query;
+import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.State;
+
+/** Turns the Kubernetes objects in the request into YAML. It reads nothing from the store, so any user may call it. */
+public record Decode(DecodeRequest request) implements Query.WithWorkingMemory {
+    private static final int MAX_VALUES = 100;
+    private static final int MAX_KEY_BYTES = 64;
+
+    /** No further value is decoded after this much work. That also bounds the response. */
+    private static final int MAX_WORK_BYTES = 2 << 20;
+
+    @Override
+    public Policy policy() {
+        return Policy.read(Priority.BULK, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+    }
+
+    @Override
+    public void validate(RequestLimits limits) {
+        var invalid = EtcdError.INVALID_REQUEST;
+        invalid.throwIf(request.getKvsCount() > MAX_VALUES, "there are more than " + MAX_VALUES + " values");
+        invalid.throwIf(
+                request.getOptions().getFingerprintKey().size() > MAX_KEY_BYTES,
+                "fingerprint_key is longer than " + MAX_KEY_BYTES + " bytes");
+    }
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        caller.requireUser();
+    }
+
+    @Override
+    public Cost cost(State state) {
+        return Cost.PAGE;
+    }
+
+    @Override
+    public Result read(State state, Permissions caller, MemoryBudgets.Reservation memory) {
+        var response = DecodeResponse.newBuilder().setHeader(state.header());
+        var decoder = new KubernetesDecoder(request.getOptions(), memory);
+        for (var kv : request.getKvsList()) {
+            if (decoder.workBytes() >= MAX_WORK_BYTES) break;
+            response.addValues(
+                    decoder.decode(kv.getValue(), kv.getModRevision()).orElse(DecodedValue.getDefaultInstance()));
+        }
+        return Result.of(response);
+    }
+}

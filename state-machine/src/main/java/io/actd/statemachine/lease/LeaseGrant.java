@@ -1,0 +1,83 @@
+package io.actd.statemachine.lease;
+
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrantResponse;
+import io.actd.statemachine.cluster.ClusterTable;
+import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.State;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/**
+ * Creates a lease (spec L-1 to L-3).
+ *
+ * @param requestId of the log entry, which tells this grant from another one with the same lease ID; 0 until it is proposed
+ */
+public record LeaseGrant(LeaseGrantRequest request, long requestId) implements Command {
+    /** Spec L-2. */
+    public static final long MAX_TTL_SECONDS = 9_000_000_000L;
+
+    /** The record of a lease, and its objects in the table and in the leader's timers. */
+    public static final Cost COST = Cost.ofState(64, 400);
+
+    /** Creates a client's request. */
+    public LeaseGrant(LeaseGrantRequest request) {
+        this(request, 0);
+    }
+
+    @Override
+    public Policy policy() {
+        return Policy.write(
+                Priority.LEASE, AuditKind.LEASE, Feature.ETCD, BlockedBy.ANY_ALARM, Idempotence.DEDUPLICATED);
+    }
+
+    @Override
+    public void validate(RequestLimits limits) {}
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        caller.requireUser();
+    }
+
+    @Override
+    public Cost cost(State state) {
+        return COST;
+    }
+
+    @Override
+    public Effect evaluate(State state, Permissions caller) {
+        var leases = LeaseTable.of(state);
+        long leaseId = request.getID();
+        EtcdError.LEASE_NOT_FOUND.throwIf(leaseId == 0);
+        EtcdError.LEASE_TTL_TOO_LARGE.throwIf(request.getTTL() > MAX_TTL_SECONDS);
+        EtcdError.LEASE_EXISTS.throwIf(leases.exists(leaseId));
+        leases.checkQuota(state.commandQuota(), Set.of());
+        // Before the cluster has a version of actd, the entry may be etcd's, whose proposer has not raised the TTL.
+        boolean ofActd = ClusterTable.of(state).allows(Feature.EXTENSIONS);
+        long ttlSeconds = Math.max(ofActd ? 1 : leases.localMinTtlSeconds, request.getTTL());
+        return () -> {
+            // A grant ID that equals the lease ID would mark the lease as implicit.
+            leases.grant(
+                    leaseId,
+                    ttlSeconds,
+                    ofActd && requestId != leaseId ? requestId : 0,
+                    state.commandQuota().tenantId());
+            return Result.of(LeaseGrantResponse.newBuilder()
+                    .setHeader(state.header())
+                    .setID(leaseId)
+                    .setTTL(ttlSeconds));
+        };
+    }
+
+    @Override
+    public Command withLease(LongSupplier newLeaseId, long minTtlSeconds) {
+        return new LeaseGrant(request.toBuilder()
+                .setID(request.getID() == 0 ? newLeaseId.getAsLong() : request.getID())
+                .setTTL(Math.max(minTtlSeconds, request.getTTL()))
+                .build());
+    }
+}

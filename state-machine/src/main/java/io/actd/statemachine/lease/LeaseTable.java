@@ -1,0 +1,244 @@
+package io.actd.statemachine.lease;
+
+import com.google.common.collect.Iterables;
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.mvcc.PackedKeyMap;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.lease.Lease;
+import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.CommandQuota;
+import io.actd.statemachine.operation.State;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leases and their attached keys. Leases are records of bucket lease (spec FM-69); attachments are stored only in
+ * the key-values (spec L-18). Modified by the writer thread, readable from any thread.
+ */
+public final class LeaseTable implements LeaseView {
+
+    private static final ByteString ZERO_BYTE = ByteString.copyFrom(new byte[1]);
+
+    private final BufferedBackend backend;
+    private final ConcurrentMap<Long, LeaseInfo> leases = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Long, Long> countByTenant = new ConcurrentHashMap<>();
+    /** The lease of each key that has one (spec L-9). */
+    private final PackedKeyMap leaseByKey = new PackedKeyMap();
+    /** The reverse index: a set of lease IDs, each followed by a key. */
+    private final PackedKeyMap keysByLease = new PackedKeyMap();
+
+    /** The implicit leases that have lost a key to the current command. */
+    private final TreeSet<Long> shrunk = new TreeSet<>();
+
+    private final List<LeaseChange> changes = new ArrayList<>();
+
+    /** The minimum that applies until the cluster carries limits in the log. */
+    final long localMinTtlSeconds;
+
+    private LeaseTable(BufferedBackend backend, long localMinTtlSeconds) {
+        this.backend = backend;
+        this.localMinTtlSeconds = localMinTtlSeconds;
+    }
+
+    /** Loads the stored leases. The caller attaches their keys while it loads the key-values. */
+    public static LeaseTable load(BufferedBackend backend, long localMinTtlSeconds) {
+        var table = new LeaseTable(backend, localMinTtlSeconds);
+        backend.forEach(Bucket.LEASE, (key, value) -> {
+            var record = RecordCodec.parse(Lease.parser(), value, Bucket.LEASE);
+            table.leases.put(
+                    record.getID(),
+                    new LeaseInfo(
+                            record.getID(),
+                            record.getTTL(),
+                            record.getRemainingTTL(),
+                            record.getGrantId(),
+                            record.getTenantId()));
+            table.charge(record.getTenantId(), 1);
+        });
+        return table;
+    }
+
+    @Override
+    public @Nullable LeaseInfo find(long leaseId) {
+        return leases.get(leaseId);
+    }
+
+    @Override
+    public int count() {
+        return leases.size();
+    }
+
+    @Override
+    public List<LeaseInfo> all() {
+        var all = new ArrayList<>(leases.values());
+        all.sort(Comparator.comparingLong(LeaseInfo::leaseId));
+        return all;
+    }
+
+    /** Returns the first {@code limit} leases that the filter accepts, in ascending order of their IDs. Visits all leases. */
+    List<LeaseInfo> first(long fromId, int limit, LongPredicate filter) {
+        var first = new TreeMap<Long, LeaseInfo>();
+        for (LeaseInfo lease : leases.values()) {
+            long id = lease.leaseId();
+            if (id < fromId || (first.size() == limit && id > first.lastKey()) || !filter.test(id)) continue;
+            first.put(id, lease);
+            if (first.size() > limit) first.pollLastEntry();
+        }
+        return List.copyOf(first.values());
+    }
+
+    @Override
+    public Iterable<ByteString> keysOf(long leaseId) {
+        return () -> Stream.iterate(
+                        ceilingKey(leaseId, ByteString.EMPTY),
+                        Objects::nonNull,
+                        key -> ceilingKey(leaseId, key.concat(ZERO_BYTE)))
+                .iterator();
+    }
+
+    @Override
+    public @Nullable ByteString ceilingKey(long leaseId, ByteString from) {
+        var found = keysByLease.ceilingKey(attachment(leaseId, from));
+        return found == null || Longs.fromByteArray(found) != leaseId
+                ? null
+                : ByteString.copyFrom(found, Long.BYTES, found.length - Long.BYTES);
+    }
+
+    @Override
+    public boolean hasManyKeys(long leaseId) {
+        return keysByLease.estimateCount(Longs.toByteArray(leaseId), Command.MANY_KEYS) >= Command.MANY_KEYS;
+    }
+
+    /** An estimate of the heap that leases and their keys take on a leader, in bytes. */
+    public long heapBytes() {
+        return LeaseGrant.COST.heapBytes() * leases.size() + leaseByKey.heapBytes() + keysByLease.heapBytes();
+    }
+
+    public boolean exists(long leaseId) {
+        return leases.containsKey(leaseId);
+    }
+
+    /**
+     * Throws {@link RequestException} unless the user of a command may have another lease.
+     *
+     * @param movedKeys the keys that the new lease gets. If one of the user's implicit leases ends by that, it is only replaced
+     */
+    public void checkQuota(CommandQuota quota, Set<ByteString> movedKeys) {
+        if (!quota.isTenant() || countByTenant.getOrDefault(quota.tenantId(), 0L) < quota.maxLeases()) return;
+        boolean replaces = movedKeys.stream()
+                .map(key -> find(leaseByKey.get(key.toByteArray())))
+                .filter(Objects::nonNull)
+                .distinct()
+                .anyMatch(old -> old.isImplicit()
+                        && old.tenantId() == quota.tenantId()
+                        && Iterables.all(keysOf(old.leaseId()), movedKeys::contains));
+        EtcdError.QUOTA_EXCEEDED.throwIf(
+                !replaces, "user \"" + quota.user() + "\" is limited to " + quota.maxLeases() + " leases");
+    }
+
+    private void charge(long tenantId, long count) {
+        if (tenantId != 0 && countByTenant.merge(tenantId, count, Long::sum) == 0) countByTenant.remove(tenantId);
+    }
+
+    public void grant(long leaseId, long ttlSeconds, long grantId, long tenantId) {
+        store(new LeaseInfo(leaseId, ttlSeconds, 0, grantId, tenantId));
+        charge(tenantId, 1);
+        changes.add(new LeaseChange.Granted(leaseId, ttlSeconds, grantId));
+    }
+
+    /**
+     * Returns whether the lease exists and has the grant ID at this position, if there are any. A client may revoke a lease and grant
+     * the same ID again while the leader's expiry or checkpoint of the old lease is still being proposed.
+     */
+    boolean hasGrant(long leaseId, List<Long> grantIds, int position) {
+        var lease = leases.get(leaseId);
+        return lease != null && (grantIds.isEmpty() || grantIds.get(position) == lease.grantId());
+    }
+
+    /** Records the remaining TTL of an existing lease, or clears it if it is 0 (spec L-7). */
+    void checkpoint(long leaseId, long remainingSeconds) {
+        var lease = Objects.requireNonNull(leases.get(leaseId));
+        store(new LeaseInfo(leaseId, lease.ttlSeconds(), remainingSeconds, lease.grantId(), lease.tenantId()));
+        changes.add(new LeaseChange.Checkpointed(leaseId, remainingSeconds));
+    }
+
+    /** Removes a lease whose keys are already deleted. */
+    void remove(long leaseId) {
+        charge(Objects.requireNonNull(leases.remove(leaseId)).tenantId(), -1);
+        changes.add(new LeaseChange.Revoked(leaseId));
+        backend.delete(Bucket.LEASE, RecordCodec.uint64(leaseId));
+    }
+
+    /** The key belongs to the lease of its last put (spec L-9); 0 and unknown leases count as none. */
+    public void attach(ByteString key, long leaseId) {
+        long next = leaseId != 0 && exists(leaseId) ? leaseId : 0;
+        if (next == 0 && leaseByKey.size() == 0) return; // the usual case: no lease in use
+        long previous = leaseByKey.put(key.toByteArray(), next);
+        if (previous == next) return;
+        if (previous != 0) {
+            keysByLease.put(attachment(previous, key), 0);
+            var left = find(previous);
+            if (left != null && left.isImplicit()) shrunk.add(previous);
+        }
+        if (next != 0) keysByLease.put(attachment(next, key), 1);
+    }
+
+    /**
+     * Ends a command, and returns what it has done to leases. First removes the implicit leases that have lost their last key, so that
+     * there are never more of them than keys. That cannot happen earlier, because a txn may detach one key and attach another.
+     */
+    public List<LeaseChange> commit(int clientHash) {
+        for (var id = shrunk.pollFirst(); id != null; id = shrunk.pollFirst()) {
+            if (exists(id) && !keysOf(id).iterator().hasNext()) remove(id);
+        }
+        if (changes.isEmpty()) return List.of();
+        changes.replaceAll(change -> change instanceof LeaseChange.Granted granted
+                ? new LeaseChange.Granted(granted.leaseId(), granted.ttlSeconds(), granted.grantId(), clientHash)
+                : change);
+        var committed = List.copyOf(changes);
+        changes.clear();
+        return committed;
+    }
+
+    public void detach(ByteString key) {
+        attach(key, 0);
+    }
+
+    private static byte[] attachment(long leaseId, ByteString key) {
+        var out = ByteBuffer.allocate(Long.BYTES + key.size()).putLong(leaseId);
+        key.copyTo(out);
+        return out.array();
+    }
+
+    private void store(LeaseInfo lease) {
+        leases.put(lease.leaseId(), lease);
+        var record = Lease.newBuilder()
+                .setID(lease.leaseId())
+                .setTTL(lease.ttlSeconds())
+                .setRemainingTTL(lease.remainingSeconds())
+                .setGrantId(lease.grantId())
+                .setTenantId(lease.tenantId())
+                .build();
+        backend.put(Bucket.LEASE, RecordCodec.uint64(lease.leaseId()), record.toByteArray());
+    }
+
+    /** Returns the table of a state. */
+    public static LeaseTable of(State state) {
+        return state.table(LeaseTable.class);
+    }
+}

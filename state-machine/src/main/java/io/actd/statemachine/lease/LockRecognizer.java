@@ -1,0 +1,151 @@
+package io.actd.statemachine.lease;
+
+import com.google.protobuf.ByteString;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.protocol.extension.HeldLock;
+import io.actd.protocol.mvcc.KeyValue;
+import io.actd.protocol.naming.Address;
+import io.actd.statemachine.operation.Permissions;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Tells from the keys and values that clients write which of them hold a lock. The store itself has no record of locks. */
+final class LockRecognizer {
+    private static final int MAX_VALUE_BYTES = 256;
+
+    /** Only this much of a key or a value is matched against patterns. */
+    private static final int MAX_MATCHED_BYTES = 1024;
+
+    /** The last segment of a waiter's key: its lease in hex. actd-client appends a counter. */
+    private static final Pattern WAITER = Pattern.compile("(-?[0-9a-f]+)(-[0-9]+)?");
+
+    private static final int MAX_WAITER_BYTES = 40;
+    private static final ByteString READ = ByteString.copyFromUtf8("/read/");
+    private static final ByteString WRITE = ByteString.copyFromUtf8("/write/");
+
+    /** What {@code ActdLease} writes to {@code PREFIXlease/NAME}: the owner, and a line with a UUID. */
+    private static final Pattern PEKKO_VALUE =
+            Pattern.compile("([^\\n]*)\\n[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
+    private static final Pattern ADDRESS_FIELD = Pattern.compile("(?i)\"(?:addr|address|host|endpoints?)\"\\s*:");
+    private static final Pattern URL = Pattern.compile("[a-z][a-z0-9+]*://\\S+");
+    private static final Pattern ELECTION_NAME =
+            Pattern.compile("(?i)leader|master|primary|owner|(?<!s)elect|(?<![bc])lock");
+
+    private final MvccStore store;
+    private final Permissions caller;
+    private final ByteString servicePrefix;
+    private long readBytes;
+
+    LockRecognizer(MvccStore store, Permissions caller, ByteString servicePrefix) {
+        this.store = store;
+        this.caller = caller;
+        this.servicePrefix = servicePrefix;
+    }
+
+    /** The size of the key-values that it has read so far. */
+    long readBytes() {
+        return readBytes;
+    }
+
+    /** Returns false if the key's name rules out that it holds a lock. */
+    static boolean isCandidate(ByteString key, long leaseId) {
+        return queuePrefix(key, leaseId) != null || start(key).contains("lease/");
+    }
+
+    /** Returns what a {@link #isCandidate candidate} holds, or null. The caller must be allowed to read it. Blocking I/O. */
+    @Nullable
+    HeldLock heldBy(ByteString key, long leaseId) {
+        var prefix = queuePrefix(key, leaseId);
+        return prefix == null ? pekkoLease(key) : headOfQueue(prefix, key);
+    }
+
+    private @Nullable HeldLock pekkoLease(ByteString key) {
+        var holder = read(key);
+        if (holder == null) return null;
+        var value = PEKKO_VALUE.matcher(start(holder.getValue()));
+        if (!value.matches()) return null;
+        return HeldLock.newBuilder()
+                .setKind(HeldLock.Kind.PEKKO_LEASE)
+                .setName(key)
+                .setKey(key)
+                .setValue(cut(holder.getValue().substring(0, value.end(1))))
+                .build();
+    }
+
+    /** Returns null unless the key is the oldest of a queue that the caller may read (spec LK-1). */
+    private @Nullable HeldLock headOfQueue(ByteString prefix, ByteString key) {
+        var queue = KeyRange.ofPrefix(prefix);
+        if (!mayRead(queue) || !key.equals(store.firstCreatedKey(queue))) return null;
+        var holder = read(key);
+        if (holder == null || isRegistration(prefix, holder)) return null;
+        // actd-client's read-write lock has two queues, of which only the one with the older key holds it.
+        var opposite = prefix.endsWith(READ)
+                ? sibling(prefix, READ, WRITE)
+                : prefix.endsWith(WRITE) ? sibling(prefix, WRITE, READ) : null;
+        if (opposite != null
+                && (!mayRead(opposite) || store.lastCreatedKey(opposite, holder.getCreateRevision()) != null))
+            return null;
+        return HeldLock.newBuilder()
+                .setKind(holder.getValue().isEmpty() ? HeldLock.Kind.LOCK : HeldLock.Kind.ELECTION)
+                .setName(prefix.substring(0, prefix.size() - 1))
+                .setKey(key)
+                .setValue(cut(holder.getValue()))
+                .setWaiters(Math.max(0, store.count(queue) - 1) + (opposite == null ? 0 : store.count(opposite)))
+                .build();
+    }
+
+    /** A leader may publish its address just as an instance does. Then only the name of the queue tells them apart. */
+    private boolean isRegistration(ByteString prefix, KeyValue oldest) {
+        boolean hasCounter = start(oldest.getKey().substring(prefix.size())).lastIndexOf('-') > 0;
+        if (hasCounter || oldest.getValue().isEmpty()) return false;
+        var value = start(oldest.getValue()).strip();
+        boolean inRegistry = prefix.startsWith(servicePrefix);
+        boolean isRecord = value.startsWith("{") && ADDRESS_FIELD.matcher(value).find();
+        if (ELECTION_NAME.matcher(start(prefix)).find()) return inRegistry && isRecord;
+        return inRegistry
+                || isRecord
+                || Address.isHostAndPort(value)
+                || URL.matcher(value).matches();
+    }
+
+    private boolean mayRead(KeyRange range) {
+        return caller.isRoot() || caller.mayRead(range);
+    }
+
+    private @Nullable KeyValue read(ByteString key) {
+        var found = store.getAt(key, store.revision());
+        if (found != null) readBytes += Math.max(MvccStore.MIN_KEY_COST_BYTES, found.getSerializedSize());
+        return found;
+    }
+
+    private static String start(ByteString bytes) {
+        return bytes.substring(0, Math.min(bytes.size(), MAX_MATCHED_BYTES)).toString(StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns a copy, because a substring would retain the whole value. */
+    private static ByteString cut(ByteString value) {
+        return ByteString.copyFrom(
+                value.substring(0, Math.min(value.size(), MAX_VALUE_BYTES)).toByteArray());
+    }
+
+    private static KeyRange sibling(ByteString prefix, ByteString segment, ByteString replacement) {
+        return KeyRange.ofPrefix(
+                prefix.substring(0, prefix.size() - segment.size()).concat(replacement));
+    }
+
+    /** Returns the key up to and including its last slash if the rest names the lease, otherwise null. */
+    private static @Nullable ByteString queuePrefix(ByteString key, long leaseId) {
+        var tail = key.substring(Math.max(0, key.size() - MAX_WAITER_BYTES)).toString(StandardCharsets.ISO_8859_1);
+        int slash = tail.lastIndexOf('/');
+        var waiter = WAITER.matcher(tail.substring(slash + 1));
+        if (slash < 0 || !waiter.matches()) return null;
+        // Go prints a negative ID with a sign, and actd-client as unsigned.
+        var hex = waiter.group(1);
+        boolean named = Long.toString(leaseId, 16).equals(hex)
+                || Long.toHexString(leaseId).equals(hex);
+        return named ? key.substring(0, key.size() - tail.length() + slash + 1) : null;
+    }
+}

@@ -1,0 +1,221 @@
+package io.actd.statemachine.operation;
+
+import com.google.protobuf.Message;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.protocol.Feature;
+import io.actd.statemachine.range.DeferredResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request, with everything that a member must know to serve it safely. No method has a default, so an operation does not
+ * compile until it has answered each question. The request processor and the applier act on the answers.
+ *
+ * <p>The effect is defined by a subtype, such as {@link Command} or {@link Query}. Operations are immutable. Their methods
+ * reject the request by throwing {@link io.actd.protocol.RequestException}.
+ */
+public interface Operation {
+    /** Returns the request as the client sent it. */
+    Message request();
+
+    /** Returns how the request is admitted and audited. Must accept an invalid request too. */
+    Policy policy();
+
+    /** Rejects a request that is malformed in any state. */
+    void validate(RequestLimits limits);
+
+    /** Requires the permissions that the request needs. Called only while authentication is enabled. */
+    void authorize(Permissions caller, State state);
+
+    /** Estimates a valid request. It must be quick, read only memory and not throw, except in a {@link Priority#BULK} command. */
+    Cost cost(State state);
+
+    /**
+     * The properties that follow from the request alone.
+     *
+     * @param audit null if the request is never audited
+     * @param feature what all members must support; until then the request fails with {@code not capable}
+     */
+    record Policy(
+            Priority priority,
+            @Nullable AuditKind audit,
+            Feature feature,
+            BlockedBy blockedBy,
+            Idempotence idempotence,
+            Consistency consistency,
+            ServedBy servedBy) {
+        /** Returns the policy of a request that changes nothing, so that no alarm blocks it. */
+        public static Policy read(
+                Priority priority,
+                @Nullable AuditKind audit,
+                Feature feature,
+                Consistency consistency,
+                ServedBy servedBy) {
+            return new Policy(priority, audit, feature, BlockedBy.NONE, Idempotence.READ_ONLY, consistency, servedBy);
+        }
+
+        /** Returns the policy of a request that changes something. Manual learners reject it, and it needs no read index. */
+        public static Policy write(
+                Priority priority, AuditKind audit, Feature feature, BlockedBy blockedBy, Idempotence idempotence) {
+            return new Policy(
+                    priority, audit, feature, blockedBy, idempotence, Consistency.SERIALIZABLE, ServedBy.VOTERS);
+        }
+
+        /** Returns a copy with this consistency, for a write that first reads the state. */
+        public Policy with(Consistency other) {
+            return new Policy(priority, audit, feature, blockedBy, idempotence, other, servedBy);
+        }
+    }
+
+    /** The classes of work, each of which has a reserved share of an overloaded member. */
+    enum Priority {
+        /** Status and health, which even a member with a corrupt store or without memory for calls reports. */
+        STATUS,
+        /** Leases, locks and elections. */
+        LEASE,
+        /** Administration, with which an operator ends an incident. */
+        ADMIN,
+        /** Reads and writes of keys. */
+        NORMAL,
+        /** Work that grows with the store, however small the request is. */
+        BULK;
+
+        /** Returns whether the class has memory that reads and writes of keys cannot use up. */
+        public boolean isPrivileged() {
+            return this != NORMAL && this != BULK;
+        }
+    }
+
+    /** The categories of the audit log. Its flag uses these names in lower case. */
+    enum AuditKind {
+        READ,
+        WRITE,
+        WATCH,
+        LEASE,
+        LOCK,
+        AUTH,
+        ADMIN
+    }
+
+    /** The alarms during which a request fails (spec MT-7, MT-8). */
+    enum BlockedBy {
+        NONE,
+        CORRUPT,
+        ANY_ALARM
+    }
+
+    /** What happens if a client repeats a request. */
+    enum Idempotence {
+        /** The request has no effect. */
+        READ_ONLY,
+        /** A repetition has no further effect, although it may fail. A request ID is ignored. */
+        IDEMPOTENT,
+        /** With a request ID, a repetition has no effect and gets the first response. Only for a {@link Command}. */
+        DEDUPLICATED,
+        /** A repetition may take effect again. A request ID is ignored. */
+        NONE
+    }
+
+    /** How recent the member's state must be before the request runs. */
+    enum Consistency {
+        /** Any applied state will do (spec RG-2). */
+        SERIALIZABLE,
+        /** Everything that was committed before the request must be applied (spec RG-1). */
+        LINEARIZABLE,
+        /** Linearizable, for a request that etcd sends through its log: it has the errors of a write (spec LM-1). */
+        REPLICATED;
+
+        /** Returns the consistency that the {@code serializable} field of a request asks for. */
+        public static Consistency of(boolean serializable) {
+            return serializable ? SERIALIZABLE : LINEARIZABLE;
+        }
+    }
+
+    /** The members that serve a request (spec M-14). The replicas of a managed cluster serve all requests. */
+    enum ServedBy {
+        VOTERS,
+        /** Voters, and learners on which the operator has enabled linearizable reads. */
+        READERS,
+        ALL
+    }
+
+    /** How long a request occupies a thread, apart from sending a large response. */
+    enum Work {
+        /** In proportion to the size of the request, and without reading the store. It may run on an event loop. */
+        LOOKUP,
+        /** A large report from memory, which must not wait for reads of a stalled disk. */
+        REPORT,
+        /** Checking the signature of a token. */
+        VERIFY,
+        /** A few records of the store. */
+        READ,
+        /** A short range, or one piece of a large response or of a watch's history. */
+        CHUNK,
+        /** A pass over part of the index, or a bounded number of records. */
+        PAGE,
+        /** A pass over the whole store. */
+        SCAN;
+
+        /** Returns the work of reading a small response, or of measuring a large one. */
+        public static Work of(DeferredResponse response) {
+            return response.isPointRead() ? READ : response.needsTwoPasses() ? PAGE : CHUNK;
+        }
+    }
+
+    /**
+     * An upper estimate of what a request takes. A request that adds no bytes is accepted however full the member is.
+     *
+     * @param spaceBytes charged against the space quota (spec MT-6)
+     * @param heapBytes added to the heap of every member
+     * @param budget where the heap is counted
+     */
+    record Cost(Work work, long spaceBytes, long heapBytes, MemoryBudgets.Budget budget) {
+        public static final Cost LOOKUP = ofState(0, 0);
+        public static final Cost READ = LOOKUP.with(Work.READ);
+        public static final Cost PAGE = LOOKUP.with(Work.PAGE);
+        public static final Cost SCAN = LOOKUP.with(Work.SCAN);
+
+        /** Returns a copy with this work. For a command, anything but a lookup means that it takes long to apply. */
+        public Cost with(Work other) {
+            return new Cost(other, spaceBytes, heapBytes, budget);
+        }
+
+        /** Returns the cost of a command that adds keys, revisions or leases. */
+        public static Cost ofState(long spaceBytes, long heapBytes) {
+            return new Cost(Work.LOOKUP, spaceBytes, heapBytes, MemoryBudgets.Budget.STATE);
+        }
+
+        /** Returns the cost of a command that adds users, roles, permissions or alarms. */
+        public static Cost ofAuth(long heapBytes) {
+            return new Cost(Work.LOOKUP, 0, heapBytes, MemoryBudgets.Budget.AUTH);
+        }
+    }
+
+    /**
+     * What a successful command or query returns.
+     *
+     * @param response without the key-values, if there is a deferred response
+     * @param deferred the complete response if its key-values are still in the store; otherwise null
+     * @param events null if the revision did not advance
+     */
+    record Result(
+            Message response,
+            @Nullable DeferredResponse deferred,
+            @Nullable RevisionEvents events) {
+        /** Returns the result for a complete response and no changes to keys. */
+        public static Result of(Message.Builder response) {
+            return new Result(response.build(), null, null);
+        }
+
+        /** Returns the result of a read of key-values. */
+        public static Result of(DeferredResponse response) {
+            return new Result(response.skeleton(), response, null);
+        }
+
+        /** Returns the result with its key-values in the response, if {@link DeferredResponse#readIfCached} has them. */
+        public Result readIfCached() {
+            var whole = deferred == null ? null : deferred.readIfCached();
+            return whole == null ? this : new Result(whole, null, events);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.actd.statemachine.operation;
+
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
+
+/**
+ * What one caller may do (spec A-25, A-26). The methods throw {@link RequestException} if the permission is missing or the
+ * caller's token is invalid. While authentication is disabled, everything is allowed.
+ */
+public interface Permissions {
+    /** Returns the caller's user, who may be anonymous. */
+    AuthInfo identity();
+
+    /** Returns whether the caller has all permissions, even if its token is old. */
+    boolean isRoot();
+
+    /** Requires the root role. */
+    void requireRoot();
+
+    /** Requires any authenticated user. */
+    void requireUser();
+
+    /** Requires read permission for all keys of the range. */
+    void requireRead(KeyRange range);
+
+    /** Requires write permission for all keys of the range. */
+    void requireWrite(KeyRange range);
+
+    /** Requires read permission for all keys of a lease, in order to list them. */
+    void requireLeaseRead(long leaseId);
+
+    /** Requires write permission for all keys of a lease, in order to renew, revoke or use it. */
+    void requireLeaseWrite(long leaseId);
+
+    /** Returns whether the range may be read. Still throws if the identity is the problem, which must not look like an empty list. */
+    default boolean mayRead(KeyRange range) {
+        try {
+            requireRead(range);
+            return true;
+        } catch (RequestException e) {
+            if (e.error() != EtcdError.PERMISSION_DENIED) throw e;
+            return false;
+        }
+    }
+}

@@ -1,0 +1,9 @@
+package io.actd.statemachine.range;
+
+import io.actd.protocol.api.ResponseHeader;
+
+/** Creates response headers with the serving member's ids and current term (spec H-1). */
+@FunctionalInterface
+public interface ResponseHeaders {
+    ResponseHeader at(long revision);
+}

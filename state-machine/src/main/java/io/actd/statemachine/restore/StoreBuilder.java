@@ -1,0 +1,80 @@
+package io.actd.statemachine.restore;
+
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.StorageEngine;
+import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.environment.Environment;
+import io.actd.raft.SnapshotMetadata;
+import io.actd.statemachine.ConsistentIndex;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Fills a new actd store record by record. The applied index is written last, and synced together with all earlier
+ * records.
+ */
+public final class StoreBuilder implements AutoCloseable {
+    private static final int BATCH_BYTES = 1 << 20;
+
+    private final Backend backend;
+    private final WriteBatch completion = new WriteBatch();
+    private WriteBatch batch = new WriteBatch();
+    private long batchBytes;
+
+    /**
+     * Creates the store in a member's {@code snap} directory. Blocking I/O.
+     *
+     * @param engine empty for the platform's default
+     */
+    public StoreBuilder(Environment environment, Path snapDir, Optional<StorageEngine> engine) throws IOException {
+        var directory = snapDir.resolve("db");
+        environment.disk().createDirectories(directory);
+        this.backend = BackendFactory.forBulkLoad(engine).open(directory, environment);
+    }
+
+    /** Adds a record in etcd's format. */
+    public void put(Bucket bucket, byte[] key, byte[] value) {
+        if (ConsistentIndex.isIndex(bucket, key)) {
+            completion.mutations().clear();
+            completion.put(bucket, key, value);
+            return;
+        }
+        batch.put(bucket, key, value);
+        batchBytes += key.length + value.length;
+        if (batchBytes >= BATCH_BYTES) flush();
+    }
+
+    /** Removes the records of a bucket whose keys match. */
+    public void removeIf(Bucket bucket, Predicate<byte[]> keys) {
+        try (var records = flush().scan(bucket, new byte[0], null)) {
+            while (records.next()) if (keys.test(records.key())) batch.delete(bucket, records.key());
+        }
+        flush();
+    }
+
+    /** Writes the pending batch, and returns the backend for direct access. */
+    public Backend flush() {
+        if (!batch.isEmpty()) backend.write(batch, false);
+        batch = new WriteBatch();
+        batchBytes = 0;
+        return backend;
+    }
+
+    /** Makes the store durable, and returns the last entry that it has applied. */
+    public SnapshotMetadata finish() {
+        var store = flush();
+        store.write(completion, true);
+        try (var view = store.view()) {
+            return ConsistentIndex.read(view);
+        }
+    }
+
+    @Override
+    public void close() {
+        backend.close();
+    }
+}

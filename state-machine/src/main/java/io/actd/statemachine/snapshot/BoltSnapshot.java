@@ -1,0 +1,236 @@
+package io.actd.statemachine.snapshot;
+
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.bbolt.BoltFile;
+import io.actd.persistence.bbolt.BoltWriter;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.protocol.ServerVersion;
+import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.cluster.EtcdRecords;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A snapshot for {@code etcdutl} (spec FM-79 to FM-81): the store as of its last flush in etcd's file format, followed
+ * by the SHA-256 of the file. It is generated chunk by chunk as it is read, and holds one page of records in memory.
+ * Blocking I/O. Thread-safe: one thread may close it while another reads.
+ */
+public final class BoltSnapshot implements AutoCloseable {
+    /** etcd's chunk size (spec MT-13). */
+    static final int CHUNK_BYTES = 32 << 10;
+
+    /**
+     * An additional bucket with the unchanged records of {@link Bucket#CLUSTER}. etcd's form of the cluster version lacks the
+     * features, on which the effect of later log entries depends.
+     */
+    public static final String VERSION_BUCKET = "versions";
+
+    private static final byte[] FIRST = {};
+
+    private static final int MAX_REVISION_KEY_BYTES = 18;
+
+    /**
+     * A chunk of the file, or the final checksum. Never compared.
+     *
+     * @param remainingBytes the bytes of the file after this chunk
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Chunk(byte[] bytes, long remainingBytes) {}
+
+    private final Backend.View view;
+    private final List<Bucket> buckets;
+    private final ChunkBuffer chunks = new ChunkBuffer();
+    private final Hasher sha256 = Hashing.sha256().newHasher();
+    private final BoltWriter writer;
+    private final long sizeBytes;
+    private long sentBytes;
+    private int nextBucket;
+    private Backend.@Nullable Cursor records;
+    private boolean written;
+    private boolean finished;
+    private boolean closed;
+
+    /** Holds the bytes that were written but not yet returned. */
+    private static final class ChunkBuffer extends OutputStream {
+        private final Deque<byte[]> full = new ArrayDeque<>();
+        private byte[] last = new byte[CHUNK_BYTES];
+        private int lastBytes;
+
+        @Override
+        public void write(int b) {
+            write(new byte[] {(byte) b}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) {
+            for (int at = from; at < from + length; ) {
+                int some = Math.min(CHUNK_BYTES - lastBytes, from + length - at);
+                System.arraycopy(bytes, at, last, lastBytes, some);
+                lastBytes += some;
+                at += some;
+                if (lastBytes == CHUNK_BYTES) flush();
+            }
+        }
+
+        @Override
+        public void flush() {
+            if (lastBytes == 0) return;
+            full.add(lastBytes == CHUNK_BYTES ? last : Arrays.copyOf(last, lastBytes));
+            last = new byte[CHUNK_BYTES];
+            lastBytes = 0;
+        }
+    }
+
+    private BoltSnapshot(MvccStore.FlushedView store, List<Bucket> buckets) throws IOException {
+        this.buckets = buckets;
+        this.view = store.view();
+        long pages = otherPages() + BoltWriter.maxPages(store.maxRecords(), store.maxBytes(), MAX_REVISION_KEY_BYTES);
+        this.sizeBytes = pages * BoltWriter.PAGE_BYTES;
+        this.writer = new BoltWriter(chunks, pages);
+    }
+
+    /** Starts a snapshot of the records that are flushed so far. It includes actd's own buckets, which etcd ignores. */
+    public static BoltSnapshot of(StateMachine state) {
+        return of(state.maintenance().flushedViewWithBounds(), List.of(Bucket.values()));
+    }
+
+    /** Starts a snapshot of etcd's buckets of a store that is not in use. Reads the store twice. */
+    public static BoltSnapshot ofEtcdBuckets(Backend backend) {
+        long records = 0;
+        long bytes = 0;
+        try (var all = backend.scan(Bucket.KEY, FIRST, null)) {
+            for (; all.next(); records++) bytes += all.key().length + all.value().length;
+        }
+        return of(
+                new MvccStore.FlushedView(backend.view(), records, bytes),
+                Stream.of(Bucket.values()).filter(Bucket::isEtcd).toList());
+    }
+
+    private static BoltSnapshot of(MvccStore.FlushedView store, List<Bucket> buckets) {
+        boolean started = false;
+        try {
+            var image = new BoltSnapshot(store, buckets);
+            started = true;
+            return image;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            if (!started) store.view().close();
+        }
+    }
+
+    /** Counts the pages of all buckets except {@code key}, which are small enough to be read twice. */
+    private long otherPages() throws IOException {
+        var dryRun = BoltWriter.dryRun();
+        for (var bucket : buckets) {
+            if (bucket == Bucket.KEY) continue;
+            dryRun.bucket(bucket.bucketName());
+            try (var records = view.scan(bucket, FIRST, null)) {
+                while (records.next())
+                    dryRun.put(records.key(), EtcdRecords.value(view, bucket, records.key(), records.value()));
+            }
+        }
+        writeVersions(dryRun);
+        return dryRun.pages();
+    }
+
+    private void writeVersions(BoltWriter out) throws IOException {
+        if (buckets.stream().allMatch(Bucket::isEtcd)) return;
+        out.bucket(VERSION_BUCKET.getBytes(StandardCharsets.US_ASCII));
+        try (var cluster = view.scan(Bucket.CLUSTER, FIRST, null)) {
+            while (cluster.next()) out.put(cluster.key(), cluster.value());
+        }
+    }
+
+    /**
+     * Returns a writer for the records of a snapshot file that gives the cluster version its feature level back, if the file has one.
+     *
+     * @throws IOException if the file cannot be read, or may hold state that only a later release knows
+     */
+    public static RevisionRecords.BucketWriter withFeatureLevel(BoltFile file, RevisionRecords.BucketWriter store)
+            throws IOException {
+        var found = new AtomicReference<byte @Nullable []>();
+        file.read(VERSION_BUCKET, (key, value) -> {
+            if (EtcdRecords.isVersion(Bucket.CLUSTER, key)) found.set(value);
+        });
+        var saved = found.get();
+        if (saved == null) return store;
+        try {
+            var version = ServerVersion.parse(RecordCodec.text(saved));
+            if (version.level() > ServerVersion.CURRENT.level())
+                throw new IOException("the snapshot has features that this release lacks: restore it with actd "
+                        + version.release() + " or later");
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the cluster version of the snapshot is corrupt", e);
+        }
+        return (bucket, key, value) -> store.put(bucket, key, EtcdRecords.isVersion(bucket, key) ? saved : value);
+    }
+
+    /** Returns the size of the file without the checksum. */
+    public long sizeBytes() {
+        return sizeBytes;
+    }
+
+    /** Returns the next chunk, or null after the checksum or once the snapshot is closed. */
+    public synchronized @Nullable Chunk next() {
+        if (finished || closed) return null;
+        try {
+            while (chunks.full.isEmpty() && !written) writeMore();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        var bytes = chunks.full.poll();
+        if (bytes == null) {
+            finished = true;
+            return new Chunk(sha256.hash().asBytes(), 0);
+        }
+        sha256.putBytes(bytes);
+        sentBytes += bytes.length;
+        return new Chunk(bytes, sizeBytes - sentBytes);
+    }
+
+    private void writeMore() throws IOException {
+        var current = records;
+        if (current == null) {
+            if (nextBucket < buckets.size()) {
+                var bucket = buckets.get(nextBucket++);
+                writer.bucket(bucket.bucketName());
+                records = view.scan(bucket, FIRST, null);
+            } else if (writer.finish()) {
+                chunks.flush();
+                written = true;
+            }
+        } else if (current.next()) {
+            writer.put(
+                    current.key(),
+                    EtcdRecords.value(view, buckets.get(nextBucket - 1), current.key(), current.value()));
+        } else {
+            current.close();
+            records = null;
+            if (nextBucket == buckets.size()) writeVersions(writer);
+        }
+    }
+
+    /** Idempotent. */
+    @Override
+    public synchronized void close() {
+        if (closed) return;
+        closed = true;
+        if (records != null) records.close();
+        view.close();
+    }
+}

@@ -1,0 +1,107 @@
+package io.actd.statemachine.snapshot;
+
+import io.actd.persistence.backend.Bucket;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes a snapshot chunk by chunk, and holds one chunk and one record in memory. It emits only records whose checksum
+ * was verified.
+ */
+final class SnapshotDecoder {
+    /** Receives the decoded content, in order. */
+    interface Sink {
+        void onHeader(SnapshotHeader decodedHeader);
+
+        void onRecord(Bucket bucket, byte[] key, byte[] value);
+    }
+
+    private final Sink sink;
+    private final CRC32C crc = new CRC32C();
+    /** The bytes between position and limit are not decoded yet. */
+    private ByteBuffer pending = ByteBuffer.allocate(0);
+
+    private @Nullable SnapshotHeader header;
+    private long recordCount;
+    private boolean finished;
+
+    SnapshotDecoder(Sink sink) {
+        this.sink = sink;
+    }
+
+    /** Returns true once a valid trailer was read. */
+    boolean isFinished() {
+        return finished;
+    }
+
+    /**
+     * Decodes the next chunk.
+     *
+     * @throws CorruptSnapshotException if it is out of order or corrupt
+     */
+    void add(ByteBuffer chunk) {
+        int length = chunk.remaining() - SnapshotEncoder.CHECKSUM_BYTES;
+        if (length <= 0) throw new CorruptSnapshotException("chunk of " + chunk.remaining() + " bytes");
+        var content = chunk.slice(chunk.position(), length);
+        crc.update(content.duplicate());
+        int stated = chunk.getInt(chunk.position() + length);
+        if (stated != (int) crc.getValue())
+            throw new CorruptSnapshotException("checksum mismatch after record " + recordCount);
+        append(content);
+        while (decodeNext()) {}
+        if (finished && pending.hasRemaining()) throw new CorruptSnapshotException("bytes after the trailer");
+    }
+
+    private void append(ByteBuffer content) {
+        int held = pending.remaining();
+        int needed = held + content.remaining();
+        if (pending.capacity() < needed) {
+            // Doubles the capacity if a record spans chunks, so that the total copying is linear in its size.
+            pending = ByteBuffer.allocate(held > 0 ? 2 * needed : needed).put(pending);
+        } else if (pending.position() > 0) {
+            pending.compact();
+        } else {
+            pending.position(held).limit(needed); // a record that spans chunks is not moved again for each one
+        }
+        pending.put(content).flip();
+    }
+
+    private boolean decodeNext() {
+        if (!pending.hasRemaining() || finished) return false;
+        if (header == null) {
+            header = SnapshotHeader.decode(pending);
+            if (header != null) sink.onHeader(header);
+            return header != null;
+        }
+        return pending.get(pending.position()) == SnapshotEncoder.TRAILER ? decodeTrailer() : decodeRecord();
+    }
+
+    private boolean decodeTrailer() {
+        if (pending.remaining() < SnapshotEncoder.TRAILER_BYTES) return false;
+        pending.get();
+        long sent = pending.getLong();
+        if (sent != recordCount) throw new CorruptSnapshotException(recordCount + " records received of " + sent);
+        finished = true;
+        return true;
+    }
+
+    private boolean decodeRecord() {
+        if (pending.remaining() < SnapshotEncoder.RECORD_HEADER_BYTES) return false;
+        int at = pending.position();
+        int keyBytes = pending.getInt(at + 1);
+        int valueBytes = pending.getInt(at + 1 + Integer.BYTES);
+        if (keyBytes < 0 || valueBytes < 0)
+            throw new CorruptSnapshotException("negative record size after record " + recordCount);
+        if (pending.remaining() < (long) SnapshotEncoder.RECORD_HEADER_BYTES + keyBytes + valueBytes) return false;
+        var bucket = Bucket.ofNumber(pending.get());
+        if (bucket == null) throw new CorruptSnapshotException("unknown bucket after record " + recordCount);
+        pending.position(at + SnapshotEncoder.RECORD_HEADER_BYTES);
+        var key = new byte[keyBytes];
+        var value = new byte[valueBytes];
+        pending.get(key).get(value);
+        recordCount++;
+        sink.onRecord(bucket, key, value);
+        return true;
+    }
+}

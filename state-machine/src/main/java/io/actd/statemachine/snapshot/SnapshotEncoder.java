@@ -1,0 +1,143 @@
+package io.actd.statemachine.snapshot;
+
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.raft.SnapshotMetadata;
+import io.actd.statemachine.ConsistentIndex;
+import io.actd.statemachine.StateMachine;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes a snapshot of the store's last flush chunk by chunk, while the store stays in use. It holds one chunk and one
+ * record in memory, and the backend retains the records of that flush until the encoder is closed. Blocking I/O; not
+ * thread-safe.
+ */
+public final class SnapshotEncoder implements AutoCloseable {
+    /** The default chunk size. */
+    public static final int CHUNK_BYTES = 256 << 10;
+
+    static final int CHECKSUM_BYTES = Integer.BYTES;
+    static final int RECORD_HEADER_BYTES = 1 + 2 * Integer.BYTES;
+    static final byte TRAILER = 0;
+    static final int TRAILER_BYTES = 1 + Long.BYTES;
+
+    /** A chunk of the snapshot, including its checksum. Never compared. */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Chunk(byte[] bytes, boolean last) {}
+
+    private static final Bucket[] BUCKETS = Bucket.values();
+
+    private final Backend.View view;
+    private final SnapshotMetadata metadata;
+    private final int chunkBytes;
+    private final CRC32C crc = new CRC32C();
+    /** Encoded bytes that are not in a chunk yet. The first fragment may be partly consumed. */
+    private final Deque<byte[]> fragments = new ArrayDeque<>();
+
+    private int firstFragmentOffset;
+    private int nextBucket;
+    private Backend.@Nullable Cursor records;
+    private long recordCount;
+    private boolean trailerEncoded;
+
+    private SnapshotEncoder(Backend.View view, long clusterId, int chunkBytes) {
+        this.view = view;
+        this.metadata = ConsistentIndex.read(view);
+        this.chunkBytes = chunkBytes;
+        fragments.add(new SnapshotHeader(clusterId, metadata).encode());
+    }
+
+    /**
+     * Starts a snapshot of the records that are flushed so far. They cover at least all entries that the WAL may have
+     * discarded.
+     */
+    public static SnapshotEncoder of(StateMachine state, long clusterId, int chunkBytes) {
+        return of(state.maintenance().flushedView(), clusterId, chunkBytes);
+    }
+
+    /** Takes ownership of the view. */
+    static SnapshotEncoder of(Backend.View view, long clusterId, int chunkBytes) {
+        boolean started = false;
+        try {
+            var encoder = new SnapshotEncoder(view, clusterId, chunkBytes);
+            started = true;
+            return encoder;
+        } finally {
+            if (!started) view.close();
+        }
+    }
+
+    /** Returns the snapshot's last applied entry and membership. The index is 0 if nothing was ever flushed. */
+    public SnapshotMetadata metadata() {
+        return metadata;
+    }
+
+    /** Returns the next chunk. Must not be called after the last one. */
+    public Chunk next() {
+        var chunk = new byte[chunkBytes];
+        int end = chunkBytes - CHECKSUM_BYTES;
+        int at = 0;
+        while (at < end && hasFragment()) {
+            var fragment = fragments.getFirst();
+            int length = Math.min(end - at, fragment.length - firstFragmentOffset);
+            System.arraycopy(fragment, firstFragmentOffset, chunk, at, length);
+            at += length;
+            firstFragmentOffset += length;
+            if (firstFragmentOffset == fragment.length) {
+                fragments.removeFirst();
+                firstFragmentOffset = 0;
+            }
+        }
+        if (at == 0) throw new IllegalStateException("the snapshot has no more chunks");
+        crc.update(chunk, 0, at);
+        ByteBuffer.wrap(chunk).putInt(at, (int) crc.getValue());
+        boolean last = !hasFragment();
+        return new Chunk(at == end ? chunk : Arrays.copyOf(chunk, at + CHECKSUM_BYTES), last);
+    }
+
+    private boolean hasFragment() {
+        while (fragments.isEmpty() && !trailerEncoded) encodeNext();
+        return !fragments.isEmpty();
+    }
+
+    private void encodeNext() {
+        var current = records;
+        if (current == null) {
+            if (nextBucket == BUCKETS.length) encodeTrailer();
+            else records = view.scan(BUCKETS[nextBucket++], new byte[0], null);
+        } else if (current.next()) {
+            encodeRecord(BUCKETS[nextBucket - 1], current.key(), current.value());
+        } else {
+            current.close();
+            records = null;
+        }
+    }
+
+    private void encodeRecord(Bucket bucket, byte[] key, byte[] value) {
+        var head = ByteBuffer.allocate(RECORD_HEADER_BYTES + key.length);
+        head.put(bucket.number()).putInt(key.length).putInt(value.length).put(key);
+        fragments.add(head.array());
+        if (value.length > 0) fragments.add(value);
+        recordCount++;
+    }
+
+    private void encodeTrailer() {
+        trailerEncoded = true;
+        fragments.add(ByteBuffer.allocate(TRAILER_BYTES)
+                .put(TRAILER)
+                .putLong(recordCount)
+                .array());
+    }
+
+    /** Idempotent. */
+    @Override
+    public void close() {
+        if (records != null) records.close();
+        view.close();
+    }
+}

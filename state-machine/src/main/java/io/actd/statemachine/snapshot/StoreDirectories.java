@@ -1,0 +1,168 @@
+package io.actd.statemachine.snapshot;
+
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.wal.WalRecovery;
+import io.actd.raft.LogRollbackException;
+import io.actd.raft.SnapshotMetadata;
+import io.actd.statemachine.ConsistentIndex;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Manages a member's store directories: {@code db} for its initial store, and {@code db-<index>} for each snapshot
+ * received from a leader. The active store is the newest one that matches the WAL, so a received store becomes active
+ * when the WAL has its snapshot record. Thread-safe, as long as each store is handled by one thread.
+ */
+public final class StoreDirectories {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreDirectories.class);
+    private static final String INITIAL_NAME = "db";
+
+    /** An empty directory that exists while the initial store is being created. */
+    private static final String CREATING = "db.creating";
+
+    // The names sort in the order of their index, with INITIAL_NAME first.
+    private static final Pattern NAME = Pattern.compile("db(-[0-9a-f]{16})?");
+
+    /** An open backend with the name of its directory. */
+    public record OpenStore(String name, Backend backend) {}
+
+    private final BackendFactory backendFactory;
+    private final Environment environment;
+    private final Path parent;
+
+    /** Manages the stores in {@code parent}, which must exist. */
+    public StoreDirectories(BackendFactory backendFactory, Environment environment, Path parent) {
+        this.backendFactory = backendFactory;
+        this.environment = environment;
+        this.parent = parent;
+    }
+
+    /** Returns the directory name for a snapshot at this index. */
+    public static String nameOf(long index) {
+        return "db-%016x".formatted(index);
+    }
+
+    /**
+     * Opens the store that matches the WAL and deletes all others: those that it replaced, and those that were never
+     * installed, in whatever state a crash left them. If no store matches, nothing is deleted and the oldest one is
+     * opened, so that the caller can diagnose the mismatch.
+     */
+    public OpenStore openFor(WalRecovery wal) {
+        var names = names();
+        boolean walIsComplete = wal.snapshot().index() == 0;
+        if (walIsComplete && names.equals(List.of(INITIAL_NAME))) return openOrCreateInitial();
+        UncheckedIOException unreadable = null;
+        for (var name : names.reversed()) {
+            OpenStore store = null;
+            try {
+                store = open(name);
+                if (matchesWal(store, wal)) {
+                    names.stream().filter(other -> !other.equals(name)).forEach(this::delete);
+                    return store;
+                }
+                LOG.info("store {} does not match the WAL", parent.resolve(name));
+                store.backend().close();
+            } catch (UncheckedIOException e) {
+                LOG.warn("failed to read store {}", parent.resolve(name), e);
+                if (unreadable == null) unreadable = e;
+                if (store != null) store.backend().close();
+            }
+        }
+        if (unreadable != null) throw unreadable;
+        return open(names.getFirst());
+    }
+
+    /** A storage engine cannot open a database whose creation a power loss has interrupted, and cannot tell it from a corrupt one. */
+    private OpenStore openOrCreateInitial() {
+        var disk = environment.disk();
+        var marker = parent.resolve(CREATING);
+        OpenStore store = null;
+        try {
+            if (disk.exists(marker)) delete(INITIAL_NAME);
+            else if (!disk.exists(parent.resolve(INITIAL_NAME))) disk.createDirectories(marker);
+            store = open(INITIAL_NAME);
+            disk.delete(marker);
+            disk.syncDirectory(parent);
+            return store;
+        } catch (IOException e) {
+            if (store != null) store.backend().close();
+            throw failed("create a store in", parent, e);
+        }
+    }
+
+    /** Throws {@link LogRollbackException} unless the WAL can continue from the last entry applied to the store. */
+    public static void requireMatch(OpenStore store, WalRecovery wal) {
+        if (matchesWal(store, wal)) return;
+        var applied = ConsistentIndex.read(store.backend());
+        throw new LogRollbackException("the store " + store.name() + " ends at entry " + applied.index() + " of term "
+                + applied.term() + ", which is not in the log from entry "
+                + wal.snapshot().index() + " to " + wal.lastIndex());
+    }
+
+    /** Returns whether the WAL can continue from the last entry applied to the store. */
+    private static boolean matchesWal(OpenStore store, WalRecovery wal) {
+        var applied = ConsistentIndex.read(store.backend());
+        boolean complete = applied.index() > 0 || store.name().equals(INITIAL_NAME);
+        return complete
+                && applied.index() >= wal.snapshot().index()
+                && applied.index() <= wal.lastIndex()
+                && applied.term() == wal.termAt(applied.index());
+    }
+
+    private List<String> names() {
+        try {
+            var names = new ArrayList<>(environment.disk().list(parent).stream()
+                    .filter(name -> NAME.matcher(name).matches())
+                    .toList());
+            if (names.isEmpty()) names.add(INITIAL_NAME);
+            return names;
+        } catch (IOException e) {
+            throw failed("list", parent, e);
+        }
+    }
+
+    /** Opens or creates the store with this name. Blocking I/O. */
+    public OpenStore open(String name) {
+        var directory = parent.resolve(name);
+        try {
+            environment.disk().createDirectories(directory);
+        } catch (IOException e) {
+            throw failed("create", directory, e);
+        }
+        return new OpenStore(name, backendFactory.open(directory, environment));
+    }
+
+    /**
+     * Creates an empty store for a snapshot from the leader. No store with the same index may be in use. Blocking I/O.
+     */
+    public SnapshotRestorer newRestorer(long clusterId, SnapshotMetadata metadata) {
+        var name = nameOf(metadata.index());
+        delete(name);
+        return new SnapshotRestorer(open(name).backend(), environment.failpoints(), clusterId, metadata);
+    }
+
+    /** Deletes a closed store, if it exists. Blocking I/O. */
+    public void delete(String name) {
+        var directory = parent.resolve(name);
+        try {
+            environment.failpoints().hit(SnapshotFailpoints.BEFORE_DELETE);
+            backendFactory.delete(directory, environment);
+            environment.failpoints().hit(SnapshotFailpoints.AFTER_DELETE);
+            environment.disk().syncDirectory(parent);
+        } catch (IOException e) {
+            throw failed("delete", directory, e);
+        }
+    }
+
+    private static UncheckedIOException failed(String what, Path path, IOException e) {
+        return new UncheckedIOException("cannot " + what + " " + path, e);
+    }
+}

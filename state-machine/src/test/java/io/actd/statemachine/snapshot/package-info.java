@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.statemachine.snapshot;
+
+import org.jspecify.annotations.NullMarked;

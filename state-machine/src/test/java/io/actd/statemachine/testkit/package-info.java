@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.statemachine.testkit;
+
+import org.jspecify.annotations.NullMarked;
