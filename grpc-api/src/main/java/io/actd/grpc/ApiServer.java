@@ -5,11 +5,12 @@ import io.actd.grpc.audit.AuditLog;
 import io.actd.grpc.auth.PasswordHasher;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.ApiConfig.ApiFeature;
+import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.gateway.Gateway;
+import io.actd.grpc.gateway.Routes;
 import io.actd.grpc.http.HttpEndpoints;
 import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.grpc.plain.PlainApi;
 import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.transport.ClientPort;
 import io.actd.grpc.transport.ListenEndpoint;
@@ -17,6 +18,7 @@ import io.actd.grpc.transport.RequestClassifier;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RequestSettings;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -36,6 +38,7 @@ public final class ApiServer {
     private final RequestClassifier classifier;
     private final RequestProcessor processor;
     private final GrpcHandler grpcHandler;
+    private final List<HttpHandler> httpHandlers;
     private final HttpEndpoints httpEndpoints;
 
     /**
@@ -54,14 +57,20 @@ public final class ApiServer {
         this.processor = processor;
         this.materializer = SystemMaterializer.get(system).materializer();
         this.limits = new ClientLimits(config.connections().maxPerAddress(), processor.limits());
-        this.classifier = new RequestClassifier(processor, Gateway.routes());
+        var methods = config.extensions().methods();
+        this.classifier = new RequestClassifier(processor, methods, Routes.of(methods));
         var timeout = system.settings().config().getDuration("actd.api.request-receive-timeout");
-        this.grpcHandler = new GrpcHandler(processor, materializer, serving, timeout);
+        this.grpcHandler = new GrpcHandler(processor, methods, materializer, serving, timeout);
         var gateway = config.features().contains(ApiFeature.JSON_GATEWAY)
-                ? new Gateway(processor, materializer, timeout)
+                ? new Gateway(processor, methods, materializer, timeout)
                 : null;
-        var plain = gateway == null ? null : new PlainApi(processor, system, timeout);
-        this.httpEndpoints = new HttpEndpoints(processor, config, metrics, materializer, gateway, plain, serving);
+        this.httpHandlers = gateway == null
+                ? List.of()
+                : config.extensions().httpHandlers().stream()
+                        .map(handler -> handler.apply(processor))
+                        .toList();
+        this.httpEndpoints =
+                new HttpEndpoints(processor, config, metrics, materializer, gateway, httpHandlers, serving);
     }
 
     /**
@@ -94,6 +103,11 @@ public final class ApiServer {
                 new PasswordHasher(config.auth().bcryptCost()));
         return new RequestProcessor(
                 system, member, settings, metrics, config.audit() == null ? null : new AuditLog(config.audit()));
+    }
+
+    /** Lets the handlers of extensions log where they are served, once the ports with these URLs are open. */
+    public void announce(List<String> httpUrls) {
+        httpHandlers.forEach(handler -> handler.onListening(httpUrls));
     }
 
     /** Tells the clients that watch the gRPC health service that this member is about to stop. */

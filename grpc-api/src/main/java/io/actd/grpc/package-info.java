@@ -4,7 +4,7 @@
  * <pre>
  *   Netty → RequestRouter ─┬─ gRPC → rpc.GrpcHandler ─────────────────────────────────┬─→ RequestProcessor
  *                          └─ HTTP → http.HttpEndpoints ─┬─ /v3/ → gateway.Gateway ───┤
- *                                                        └─ /v1/kv/ → plain.PlainApi ─┘
+ *                                                        └─ handlers of extensions ───┘
  * </pre>
  *
  * {@link io.actd.grpc.ApiServer} is the entry point.

@@ -43,11 +43,6 @@ class GatewayCertificatesTest {
             assertEquals(
                     "CommonName of client sending a request against gateway will be ignored and not used as expected\n",
                     rejected.body());
-            var plain = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + server.port() + "/v1/kv/key"));
-            assertEquals(
-                    rejected.body(),
-                    client.send(plain.build(), HttpResponse.BodyHandlers.ofString())
-                            .body());
         }
     }
 

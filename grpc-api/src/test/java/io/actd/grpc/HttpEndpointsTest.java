@@ -23,7 +23,6 @@ import java.net.http.WebSocketHandshakeException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -74,40 +73,6 @@ class HttpEndpointsTest {
 
     private static HttpResponse<String> get(String path) throws Exception {
         return send("GET", path);
-    }
-
-    @Test
-    void consolePage_forbidsOtherHostsInlineCodeAndFraming() throws Exception {
-        var page = get("/ui/");
-        assertEquals(200, page.statusCode());
-        var policy = page.headers().firstValue("Content-Security-Policy").orElseThrow();
-        assertTrue(policy.startsWith("default-src 'none'; script-src 'self';"), policy);
-        assertTrue(policy.contains("frame-ancestors 'none'"), policy);
-        assertEquals(
-                "nosniff", page.headers().firstValue("X-Content-Type-Options").orElseThrow());
-    }
-
-    @Test
-    void consoleFileWithItsEtag_isNotSentAgain() throws Exception {
-        var etag = get("/ui/lib/preact.js").headers().firstValue("ETag").orElseThrow();
-        assertEquals(
-                304, send("GET", "/ui/lib/preact.js", "If-None-Match", etag).statusCode());
-        assertEquals(200, send("GET", "/ui/app.js", "If-None-Match", etag).statusCode());
-    }
-
-    @Test
-    void pathsOutsideTheConsole_serveNoResource() throws Exception {
-        assertEquals(404, get("/ui/missing.js").statusCode());
-        assertEquals(404, get("/ui/lib/").statusCode());
-        assertEquals(307, get("/ui/..%2fhttp/ConsoleEndpoint.class").statusCode());
-        assertEquals(405, send("POST", "/ui/").statusCode());
-    }
-
-    @Test
-    void rootPath_redirectsOnlyBrowsersToTheConsole() throws Exception {
-        assertEquals(404, get("/").statusCode());
-        for (var response : List.of(get("/ui"), send("GET", "/", "Accept", "text/html,*/*;q=0.8")))
-            assertEquals("ui/", response.headers().firstValue("Location").orElseThrow());
     }
 
     @Test
@@ -293,7 +258,7 @@ class HttpEndpointsTest {
                         .statusCode());
         assertEquals(
                 200,
-                send("GET", "/ui/", "Sec-Fetch-Site", "cross-site", "Sec-Fetch-Dest", "document")
+                send("GET", "/version", "Sec-Fetch-Site", "cross-site", "Sec-Fetch-Dest", "document")
                         .statusCode());
         assertEquals(403, write("POST", "/v3/kv/put", "Sec-Fetch-Site", "cross-site", "Sec-Fetch-Dest", "document"));
     }

@@ -112,7 +112,6 @@ class JwtVerificationTest {
         JSON,
         JSON_WITH_METADATA_HEADER,
         JSON_STREAM,
-        PLAIN,
         WEB_SOCKET_PROTOCOL,
         WEB_SOCKET_COOKIE
     }
@@ -175,7 +174,7 @@ class JwtVerificationTest {
         var token = newToken("root");
         for (int i = 0; i < 2; i++) {
             var response = call(transport, token);
-            assertTrue(response.contains(transport == Transport.PLAIN ? "200 v" : "revision"), response);
+            assertTrue(response.contains("revision"), response);
             assertFalse(response.contains("cancel"), response);
         }
         assertCheckedOnce();
@@ -303,8 +302,6 @@ class JwtVerificationTest {
             case JSON -> firstLine(json("kv/range", KEY).header("Authorization", token));
             case JSON_WITH_METADATA_HEADER -> firstLine(json("kv/range", KEY).header("Grpc-Metadata-Token", token));
             case JSON_STREAM -> firstLine(json("watch", WATCH).header("Authorization", token));
-            case PLAIN ->
-                firstLine(HttpRequest.newBuilder(uri("http", "/v1/kv/k")).header("Authorization", "Bearer " + token));
             case WEB_SOCKET_PROTOCOL -> firstFrame(CLIENT.newWebSocketBuilder().subprotocols("Bearer", token));
             case WEB_SOCKET_COOKIE -> firstFrame(CLIENT.newWebSocketBuilder().header("Cookie", "token=" + token));
         };

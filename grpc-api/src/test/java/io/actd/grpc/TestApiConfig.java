@@ -7,6 +7,7 @@ import io.actd.grpc.config.ApiConfig.ApiFeature;
 import io.actd.grpc.config.ApiConfig.ConnectionLimits;
 import io.actd.grpc.config.ApiConfig.HttpAccess;
 import io.actd.grpc.config.ApiConfig.KeepAlive;
+import io.actd.grpc.config.ApiExtensions;
 import io.actd.requests.AuthConfig;
 import io.actd.statemachine.operation.RequestLimits;
 import java.time.Duration;
@@ -20,10 +21,11 @@ public final class TestApiConfig {
     public ConnectionLimits connections = new ConnectionLimits(
             ApiConfig.MAX_STREAMS, 0, new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(15)));
     public HttpAccess httpAccess = new HttpAccess(Set.of("*"), Set.of("*"));
-    public Set<ApiFeature> features = Set.of(ApiFeature.JSON_GATEWAY, ApiFeature.CONSOLE);
+    public Set<ApiFeature> features = Set.of(ApiFeature.JSON_GATEWAY);
     public ByteString servicePrefix = ByteString.copyFromUtf8("/services/");
     public AuthConfig auth = AuthConfig.DEFAULTS;
     public @Nullable AuditConfig audit;
+    public ApiExtensions extensions = ApiExtensions.NONE;
 
     public static ApiConfig defaults(String serverVersion) {
         return new TestApiConfig().build(serverVersion);
@@ -39,6 +41,7 @@ public final class TestApiConfig {
                 features,
                 servicePrefix,
                 auth,
-                audit);
+                audit,
+                extensions);
     }
 }

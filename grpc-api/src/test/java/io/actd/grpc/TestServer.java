@@ -11,6 +11,7 @@ import io.actd.actors.guardian.Member;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
+import io.actd.actors.member.MemberExtensions;
 import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.PeerNetwork;
 import io.actd.grpc.config.ApiConfig;
@@ -96,6 +97,29 @@ public final class TestServer implements AutoCloseable {
         this.channel = newChannel();
     }
 
+    /** What a server is made of. A test assigns the fields that it needs. */
+    public static final class Options {
+        public final TestApiConfig api = new TestApiConfig();
+        public ApiMetrics metrics = ApiMetrics.NONE;
+        public long quotaBytes = 2L << 30;
+
+        /** Wraps the member before the API layer receives it. */
+        public UnaryOperator<MemberApi> view = member -> member;
+
+        /** Null for plaintext. */
+        public Supplier<SslContext> tls;
+
+        /** Overrides for the actor system's configuration. */
+        public String settings = "";
+
+        public Environment environment = environment(Clock.system(), MemoryBudgets.ofHeap(1 << 30));
+        public MemberExtensions extensions = MemberExtensions.NONE;
+    }
+
+    public static TestServer start(Path dir, Options options) throws Exception {
+        return start(dir, options.api.build("3.6.0"), options);
+    }
+
     public static TestServer start(Path dir) throws Exception {
         return start(dir, TestApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> api);
     }
@@ -176,7 +200,7 @@ public final class TestServer implements AutoCloseable {
         return start(dir, TestApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 0, view, null, "", environment);
     }
 
-    private static Environment environment(Clock clock, MemoryBudgets memory) {
+    public static Environment environment(Clock clock, MemoryBudgets memory) {
         return new Environment(clock, new SystemDisk(), new Random(7), new Failpoints(), memory);
     }
 
@@ -190,29 +214,45 @@ public final class TestServer implements AutoCloseable {
             String settings,
             Environment environment)
             throws Exception {
+        var options = new Options();
+        options.metrics = metrics;
+        options.quotaBytes = quotaBytes;
+        options.view = view;
+        options.tls = tls;
+        options.settings = settings;
+        options.environment = environment;
+        return start(dir, config, options);
+    }
+
+    private static TestServer start(Path dir, ApiConfig config, Options options) throws Exception {
         var ready = new CompletableFuture<MemberApi>();
 
         var system = ActorSystem.create(
                 Member.create(
-                        memberConfig(dir, quotaBytes),
+                        memberConfig(dir, options.quotaBytes),
                         new MemberDependencies(
-                                environment, StorageSettings.DEFAULT, PeerNetwork.NONE, MemberMetrics.NONE),
+                                options.environment,
+                                StorageSettings.DEFAULT,
+                                PeerNetwork.NONE,
+                                MemberMetrics.NONE,
+                                options.extensions),
                         opened -> {},
                         ready),
                 "actd",
-                BootstrapSetup.create(ConfigFactory.parseString(settings + "\n" + PEKKO)
+                BootstrapSetup.create(ConfigFactory.parseString(options.settings + "\n" + PEKKO)
                                 .withFallback(ConfigFactory.load(WITHOUT_MANIFESTS)))
                         .withClassloader(WITHOUT_MANIFESTS));
-        var member = view.apply(ready.get(60, TimeUnit.SECONDS));
+        var member = options.view.apply(ready.get(60, TimeUnit.SECONDS));
         var serving = new AtomicBoolean(true);
-        var processor = ApiServer.processor(system, member, config, metrics);
-        var api = new ApiServer(system, processor, config, metrics, serving::get);
-        var server =
-                api.bind(new ListenEndpoint(new InetSocketAddress("127.0.0.1", 0), tls == null, tls), TrafficType.ALL);
+        var processor = ApiServer.processor(system, member, config, options.metrics);
+        var api = new ApiServer(system, processor, config, options.metrics, serving::get);
+        var server = api.bind(
+                new ListenEndpoint(new InetSocketAddress("127.0.0.1", 0), options.tls == null, options.tls),
+                TrafficType.ALL);
         return new TestServer(system, member, processor, api, server, serving);
     }
 
-    private static MemberConfig memberConfig(Path dir, long quotaBytes) {
+    public static MemberConfig memberConfig(Path dir, long quotaBytes) {
         var self = io.actd.protocol.api.Member.newBuilder()
                 .setID(MEMBER_ID)
                 .setName("m1")

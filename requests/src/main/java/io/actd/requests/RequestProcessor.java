@@ -488,6 +488,11 @@ public final class RequestProcessor {
         return activity;
     }
 
+    /** Returns the actor system of the member. */
+    public ActorSystem<?> system() {
+        return system;
+    }
+
     /** Returns the operator's settings. */
     public RequestSettings settings() {
         return settings;

@@ -1,5 +1,6 @@
 package io.actd.requests;
 
+import com.google.common.base.CaseFormat;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
@@ -7,6 +8,7 @@ import com.google.protobuf.Parser;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.statemachine.operation.Operation;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
@@ -18,20 +20,27 @@ import org.jspecify.annotations.Nullable;
  * @param prototype the default instance of the request
  * @param operation throws {@link io.actd.protocol.RequestException} if the caller's metadata is malformed
  * @param handler serves a stream of requests; null if the method takes a single one
+ * @param jsonPath where the JSON gateway serves the method, if etcd does not have it
  */
 public record RpcMethod<Q extends Message>(
         MethodDescriptor descriptor,
         Q prototype,
         BiFunction<Q, Caller, Operation> operation,
-        @Nullable Handler<Q> handler) {
+        @Nullable Handler<Q> handler,
+        String jsonPath) {
     /** Serves a bidirectional stream. It passes each request to {@link Call#execute} or {@link Call#authorize}. */
     @FunctionalInterface
     public interface Handler<Q> {
         Flow<Q, ResponseBody, NotUsed> serve(Call call);
     }
 
-    /** Returns the method with this name in the file that defines the request. */
-    public static <Q extends Message> RpcMethod<Q> of(
+    /** Returns the method with this name in the file that defines the request. The JSON path of RevisionAt is /v3/actd/revision-at. */
+    public static <Q extends Message> RpcMethod<Q> of(String name, Q prototype, Function<Q, Operation> operation) {
+        return forCaller(name, prototype, (request, caller) -> operation.apply(request));
+    }
+
+    /** Like {@link #of}, for an operation that also depends on the metadata of the call. */
+    public static <Q extends Message> RpcMethod<Q> forCaller(
             String name, Q prototype, BiFunction<Q, Caller, Operation> operation) {
         var type = prototype.getDescriptorForType();
         var descriptor = type.getFile().getServices().stream()
@@ -40,12 +49,18 @@ public record RpcMethod<Q extends Message>(
                         method.getName().equals(name) && method.getInputType().equals(type))
                 .findAny()
                 .orElseThrow(() -> new IllegalArgumentException("no method " + name + " takes " + type.getName()));
-        return new RpcMethod<>(descriptor, prototype, operation, null);
+        var path = "/v3/actd/" + CaseFormat.UPPER_CAMEL.to(CaseFormat.LOWER_HYPHEN, name);
+        return new RpcMethod<>(descriptor, prototype, operation, null, path);
     }
 
     /** Returns a copy that serves a stream of requests. */
     public RpcMethod<Q> with(Handler<Q> streams) {
-        return new RpcMethod<>(descriptor, prototype, operation, streams);
+        return new RpcMethod<>(descriptor, prototype, operation, streams, jsonPath);
+    }
+
+    /** Returns a copy that the JSON gateway serves at this path. */
+    public RpcMethod<Q> at(String path) {
+        return new RpcMethod<>(descriptor, prototype, operation, handler, path);
     }
 
     /** Returns the parser for requests. It drops unknown fields, which take many times their size and would be replicated. */

@@ -19,6 +19,7 @@ import io.actd.actors.lease.LeaseListings;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
+import io.actd.actors.member.MemberExtensions;
 import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.NoTls;
 import io.actd.actors.peer.PeerNetwork;
@@ -132,7 +133,11 @@ final class TestMember {
             sockets = new TcpNetwork(metrics, environment(), new NoTls(), PekkoCluster.NONE, urls -> {});
         var peers = Objects.requireNonNullElse(network, sockets);
         var parts = new MemberDependencies(
-                environment(), new StorageSettings(BackendFactory.NATIVE, WAL_SEGMENT_BYTES), peers, metrics);
+                environment(),
+                new StorageSettings(BackendFactory.NATIVE, WAL_SEGMENT_BYTES),
+                peers,
+                metrics,
+                MemberExtensions.NONE);
         system = ActorSystem.create(
                 Member.create(config, parts, opened::complete, ready), "actd", BootstrapSetup.create(systemConfig));
         try {

@@ -12,6 +12,7 @@ import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
+import io.actd.actors.member.MemberExtensions;
 import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.PeerNetwork;
 import io.actd.persistence.backend.Backend;
@@ -90,7 +91,8 @@ class MemberTest {
         var system = ActorSystem.create(
                 io.actd.actors.guardian.Member.create(
                         config,
-                        new MemberDependencies(environment, storage, PeerNetwork.NONE, MemberMetrics.NONE),
+                        new MemberDependencies(
+                                environment, storage, PeerNetwork.NONE, MemberMetrics.NONE, MemberExtensions.NONE),
                         opened -> {},
                         ready),
                 "actd");

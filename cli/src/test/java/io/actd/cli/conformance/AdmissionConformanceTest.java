@@ -12,7 +12,7 @@ import com.google.protobuf.ByteString;
 import io.actd.cli.conformance.Case.Transport;
 import io.actd.cli.conformance.Exchange.Reply;
 import io.actd.cli.conformance.Server.User;
-import io.actd.grpc.gateway.Gateway;
+import io.actd.grpc.gateway.Routes;
 import io.actd.persistence.backend.Bucket;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmType;
@@ -24,7 +24,6 @@ import io.actd.requests.cluster.StatusReport;
 import io.actd.requests.lease.LeaseKeepAlive;
 import io.actd.requests.lease.LeaseList;
 import io.actd.requests.lease.LeaseQuery;
-import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.alarm.AlarmList;
 import io.actd.statemachine.auth.AuthQuery;
 import io.actd.statemachine.cluster.MemberList;
@@ -108,12 +107,12 @@ class AdmissionConformanceTest {
         }
         assertEquals(
                 declared.stream().sorted().toList(),
-                RpcMethods.all().stream()
+                Case.METHODS.all().stream()
                         .map(method -> method.descriptor().getName())
                         .sorted()
                         .toList());
-        var withoutRoute =
-                RpcMethods.all().stream().filter(method -> !Gateway.routes().containsValue(method));
+        var withoutRoute = Case.METHODS.all().stream()
+                .filter(method -> !Routes.of(Case.METHODS).containsValue(method));
         assertEquals(
                 List.of("RangeStream"),
                 withoutRoute.map(method -> method.descriptor().getName()).toList());

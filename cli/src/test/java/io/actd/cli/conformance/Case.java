@@ -7,8 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.actd.grpc.gateway.Gateway;
-import io.actd.grpc.plain.PlainApi;
+import io.actd.extensions.plainhttp.PlainApi;
+import io.actd.grpc.gateway.Routes;
+import io.actd.node.flag.FlagValues;
 import io.actd.requests.Caller;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.kv.RangeStream;
@@ -38,6 +39,8 @@ import org.opentest4j.AssertionFailedError;
  * @param route the name of the gRPC method, or the HTTP method and target
  */
 record Case(RpcMethod<?> method, Variant variant, Operation operation, Transport transport, String route) {
+    static final RpcMethods METHODS = FlagValues.defaultMethods();
+
     enum Transport {
         GRPC,
         GATEWAY,
@@ -59,7 +62,7 @@ record Case(RpcMethod<?> method, Variant variant, Operation operation, Transport
     static List<Case> all(Fixture fixture) {
         var cases = new ArrayList<Case>();
         var plain = new HashMap<>(PLAIN_ROUTES);
-        for (var method : RpcMethods.all()) {
+        for (var method : METHODS.all()) {
             var rpc = method.descriptor();
             var requests = new HashSet<Message>();
             for (var variant : Variant.of(rpc.getInputType())) {
@@ -72,7 +75,7 @@ record Case(RpcMethod<?> method, Variant variant, Operation operation, Transport
                         operation,
                         Transport.GRPC,
                         rpc.getService().getFullName() + "/" + rpc.getName()));
-                Gateway.routes().forEach((path, served) -> {
+                Routes.of(METHODS).forEach((path, served) -> {
                     if (served != method) return;
                     cases.add(new Case(method, variant, operation, Transport.GATEWAY, "POST " + path));
                     if (rpc.isServerStreaming())

@@ -3,6 +3,7 @@ package io.actd.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Message;
+import io.actd.node.flag.FlagValues;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.requests.Caller;
 import io.actd.requests.RpcMethod;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class RequestIdsTest {
     @Test
     void methodsWithAnId_areThoseThatTheServerDeduplicates() {
-        var deduplicated = RpcMethods.all().stream()
+        var deduplicated = FlagValues.defaultMethods().all().stream()
                 .filter(RequestIdsTest::isDeduplicated)
                 .map(method -> method.descriptor().getName());
         assertEquals(

@@ -29,7 +29,8 @@ public record ApiConfig(
         Set<ApiFeature> features,
         ByteString servicePrefix,
         AuthConfig auth,
-        @Nullable AuditConfig audit) {
+        @Nullable AuditConfig audit,
+        ApiExtensions extensions) {
     /** The maximum number of concurrent calls on one connection. */
     public static final int MAX_STREAMS = 16_384;
 
@@ -42,8 +43,6 @@ public record ApiConfig(
     public enum ApiFeature {
         /** The API is also served as JSON (spec wire.md §8). */
         JSON_GATEWAY,
-        /** The web console is served, if the JSON gateway is. */
-        CONSOLE,
         /** A learner also serves linearizable ranges, unlike in etcd (spec M-14). */
         LEARNER_READS;
 

@@ -12,8 +12,8 @@ import io.actd.requests.RequestProcessor;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
+import io.actd.requests.service.RpcMethods;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -32,28 +32,25 @@ public final class Gateway {
     private static final GrpcStatus WRONG_METHOD = GrpcStatus.unimplemented("Method Not Allowed");
 
     private final RequestProcessor processor;
+    private final Map<String, RpcMethod<?>> routes;
     private final Materializer materializer;
 
     private final RequestBodyReader bodies;
     private final JsonStreams streams;
 
     /** @param requestTimeout how long a request may take to arrive completely */
-    public Gateway(RequestProcessor processor, Materializer materializer, Duration requestTimeout) {
+    public Gateway(RequestProcessor processor, RpcMethods methods, Materializer materializer, Duration requestTimeout) {
         this.processor = processor;
+        this.routes = Routes.of(methods);
         this.materializer = materializer;
         this.bodies = new RequestBodyReader(
                 processor.settings().limits().maxReceiveBytes(), processor.memory(), requestTimeout, materializer);
         this.streams = new JsonStreams(processor, bodies);
     }
 
-    /** Returns the methods by their paths, such as {@code /v3/kv/range}. */
-    public static Map<String, RpcMethod<?>> routes() {
-        return Collections.unmodifiableMap(Routes.BY_PATH);
-    }
-
     /** The OpenAPI document of the methods served here. */
     public String openApi(String version) {
-        return OpenApi.of(version, Maps.transformValues(Routes.BY_PATH, RpcMethod::descriptor));
+        return OpenApi.of(version, Maps.transformValues(routes, RpcMethod::descriptor));
     }
 
     /**
@@ -63,7 +60,7 @@ public final class Gateway {
      */
     public CompletionStage<HttpResponse> handle(HttpRequest request, String path) {
         try {
-            var method = Routes.BY_PATH.get(path);
+            var method = routes.get(path);
             if (method == null) throw new RpcException(NOT_FOUND);
             var socket = request.getAttribute(Exchanges.UPGRADE);
             if (socket.isPresent()) {

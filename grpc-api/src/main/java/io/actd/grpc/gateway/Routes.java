@@ -1,18 +1,24 @@
 package io.actd.grpc.gateway;
 
-import com.google.common.base.CaseFormat;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.service.RpcMethods;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
 /** The method for each path (spec wire.md §1). All are called with POST. */
-final class Routes {
-    /** The methods by path, such as {@code /v3/kv/range}, ordered by service. */
-    static final Map<String, RpcMethod<?>> BY_PATH = new LinkedHashMap<>();
+public final class Routes {
+    private final RpcMethods methods;
+    private final Map<String, RpcMethod<?>> byPath = new LinkedHashMap<>();
 
-    static {
+    /** Returns the methods by path, such as {@code /v3/kv/range}, ordered by service. */
+    public static Map<String, RpcMethod<?>> of(RpcMethods methods) {
+        return Collections.unmodifiableMap(new Routes(methods).byPath);
+    }
+
+    private Routes(RpcMethods methods) {
+        this.methods = methods;
         add("etcdserverpb.KV", "kv", "Range range, Put put, DeleteRange deleterange, Txn txn, Compact compaction");
         add("etcdserverpb.Watch", "", "Watch watch");
         add(
@@ -38,16 +44,7 @@ final class Routes {
                         + " UserChangePassword user/changepw, UserGrantRole user/grant, UserRevokeRole user/revoke,"
                         + " RoleAdd role/add, RoleGet role/get, RoleList role/list, RoleDelete role/delete,"
                         + " RoleGrantPermission role/grant, RoleRevokePermission role/revoke");
-        add(
-                "actdpb.Extension",
-                "actd",
-                "QuotaSet quota/set, QuotaList quota/list, LeaseList leases, ClusterStatus status, ReadLog log, "
-                        + "ClientActivity clients, MembershipSet membership/set, MemberDrain member/drain");
-        // Any other extension, such as RevisionAt, is at /v3/actd/revision-at.
-        RpcMethods.of("actdpb.Extension").forEach((name, method) -> {
-            if (!BY_PATH.containsValue(method))
-                BY_PATH.put("/v3/actd/" + CaseFormat.UPPER_CAMEL.to(CaseFormat.LOWER_HYPHEN, name), method);
-        });
+        for (var method : methods.of("actdpb.Extension").values()) byPath.put(method.jsonPath(), method);
         add("v3lockpb.Lock", "lock", "Lock lock, Unlock unlock");
         add(
                 "v3electionpb.Election",
@@ -55,15 +52,13 @@ final class Routes {
                 "Campaign campaign, Proclaim proclaim, Leader leader, Observe observe, Resign resign");
     }
 
-    private Routes() {}
-
-    private static void add(String service, String basePath, String methods) {
+    private void add(String service, String basePath, String paths) {
         var prefix = basePath.isEmpty() ? "/v3/" : "/v3/" + basePath + "/";
-        for (var method : methods.split(", ")) {
+        for (var method : paths.split(", ")) {
             var names = method.split(" ");
-            BY_PATH.put(
+            byPath.put(
                     prefix + names[1],
-                    Objects.requireNonNull(RpcMethods.of(service).get(names[0]), method));
+                    Objects.requireNonNull(methods.of(service).get(names[0]), method));
         }
     }
 }

@@ -10,10 +10,11 @@ import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import io.actd.grpc.auth.CommonName;
 import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.gateway.Gateway;
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.grpc.plain.PlainApi;
 import io.actd.requests.RequestProcessor;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything on the client port that is not gRPC (spec operations.md §7.2).
  *
- * <p>The JSON gateway and the plain HTTP API are selected ahead of the {@link Route}, by the path as the client wrote it.
+ * <p>The JSON gateway and the handlers of extensions are selected ahead of the {@link Route}, by the path as the client wrote it.
  * Directives match a normalized path, which may name another key.
  */
 public final class HttpEndpoints {
@@ -44,13 +45,13 @@ public final class HttpEndpoints {
     private final Materializer materializer;
     private final AccessRules access;
     private final @Nullable Gateway gateway;
-    private final @Nullable PlainApi plain;
+    private final List<HttpHandler> handlers;
     private final boolean clientCertAuth;
     private final Function<HttpRequest, CompletionStage<HttpResponse>> routes;
 
     /**
      * @param gateway null if the gateway is disabled
-     * @param plain null if the gateway is disabled
+     * @param handlers empty if the gateway is disabled
      * @param serving whether all client ports accept connections; the member is neither healthy nor ready while it is
      *     false
      */
@@ -60,10 +61,10 @@ public final class HttpEndpoints {
             ApiMetrics metrics,
             Materializer materializer,
             @Nullable Gateway gateway,
-            @Nullable PlainApi plain,
+            List<HttpHandler> handlers,
             BooleanSupplier serving) {
         this.gateway = gateway;
-        this.plain = plain;
+        this.handlers = handlers;
         this.clientCertAuth = config.auth().clientCertAuth();
         this.processor = processor;
         this.config = config;
@@ -88,9 +89,7 @@ public final class HttpEndpoints {
 
     private Route gatewayPages(Gateway described) {
         var openApi = HttpResponses.json(described.openApi(config.serverVersion()));
-        return concat(
-                path("openapi.json", () -> onlyGet(() -> complete(openApi))),
-                config.features().contains(ApiConfig.ApiFeature.CONSOLE) ? ConsoleEndpoint.route() : reject());
+        return path("openapi.json", () -> onlyGet(() -> complete(openApi)));
     }
 
     /** Returns the endpoints of a port that serves only health, version and metrics. */
@@ -100,7 +99,7 @@ public final class HttpEndpoints {
             ApiMetrics metrics,
             Materializer materializer,
             BooleanSupplier serving) {
-        return new HttpEndpoints(processor, config, metrics, materializer, null, null, serving);
+        return new HttpEndpoints(processor, config, metrics, materializer, null, List.of(), serving);
     }
 
     /** Returns the response of {@code /health} and the probes while the member is starting. */
@@ -128,7 +127,10 @@ public final class HttpEndpoints {
      */
     private boolean usesCommonNameOnGateway(HttpRequest request) {
         if (gateway == null || !clientCertAuth || !processor.info().authEnabled()) return false;
-        return (PlainApi.serves(request) || RequestTarget.of(request).path().startsWith("/v3/"))
+        var handler = handlerOf(request, RequestTarget.raw(request));
+        return (handler != null
+                        ? handler.authenticates()
+                        : RequestTarget.of(request).path().startsWith("/v3/"))
                 && request.getAttribute(AttributeKeys.sslSession)
                         .map(SslSessionInfo::getSession)
                         .map(CommonName::of)
@@ -137,13 +139,14 @@ public final class HttpEndpoints {
     }
 
     private CompletionStage<HttpResponse> respond(HttpRequest request) {
-        if (plain != null && PlainApi.serves(request)) return plain.handle(request);
+        var handler = handlerOf(request, RequestTarget.raw(request));
+        if (handler != null) return handler.handle(request);
         var target = RequestTarget.of(request);
         var redirectLocation = target.redirectLocation(gateway != null);
         boolean withLink =
                 request.method().equals(HttpMethods.GET) || request.method().equals(HttpMethods.HEAD);
-        // The normalized path could name another key.
-        if (redirectLocation != null && !redirectLocation.startsWith(PlainApi.PATH))
+        // For an extension, the normalized path could name another key.
+        if (redirectLocation != null && handlerOf(request, redirectLocation) == null)
             return completed(request, HttpResponses.redirect(redirectLocation, withLink));
         if (gateway != null && target.path().startsWith("/v3/")) return gateway.handle(request, target.path());
         request.discardEntityBytes(materializer);
@@ -152,6 +155,11 @@ public final class HttpEndpoints {
         } catch (Exception e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    private @Nullable HttpHandler handlerOf(HttpRequest request, String target) {
+        for (var handler : handlers) if (handler.serves(request.method().value(), target)) return handler;
+        return null;
     }
 
     private HttpResponse version() {

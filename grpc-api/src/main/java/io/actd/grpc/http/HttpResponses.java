@@ -19,7 +19,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Builds the responses that the HTTP endpoints have in common. */
-final class HttpResponses {
+public final class HttpResponses {
     static final ContentType JSON_UTF8 = type("application", "json", "charset", "utf-8");
 
     private static final HttpHeader NO_SNIFFING = RawHeader.create("X-Content-Type-Options", "nosniff");
@@ -29,7 +29,7 @@ final class HttpResponses {
     private HttpResponses() {}
 
     /** Rendered verbatim, because pekko-http writes charsets in upper case and some clients compare the string. */
-    static ContentType type(String main, String sub, String... parameters) {
+    public static ContentType type(String main, String sub, String... parameters) {
         Map<String, String> named = new LinkedHashMap<>();
         for (int i = 0; i < parameters.length; i += 2) named.put(parameters[i], parameters[i + 1]);
         return MediaTypes.customBinary(main, sub, true, named, false).toContentType();
@@ -56,7 +56,8 @@ final class HttpResponses {
         return HttpResponse.create().withEntity(entity(type, body));
     }
 
-    static HttpResponse notFound() {
+    /** Returns the response to a path that nothing serves. */
+    public static HttpResponse notFound() {
         return plainText(404, "404 page not found\n");
     }
 
@@ -66,13 +67,13 @@ final class HttpResponses {
     }
 
     /** Spec OP-70. */
-    private static HttpResponse methodNotAllowed() {
+    public static HttpResponse methodNotAllowed() {
         return plainText(StatusCodes.METHOD_NOT_ALLOWED.intValue(), "Method Not Allowed\n")
                 .addHeaders(List.<HttpHeader>of(RawHeader.create("Allow", "GET")));
     }
 
     /** A temporary redirect; with {@code withLink}, the body has an HTML link. */
-    static HttpResponse redirect(String location, boolean withLink) {
+    public static HttpResponse redirect(String location, boolean withLink) {
         var redirect = HttpResponse.create()
                 .withStatus(StatusCodes.TEMPORARY_REDIRECT)
                 .addHeader(RawHeader.create("Location", location));

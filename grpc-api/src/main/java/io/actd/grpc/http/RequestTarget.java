@@ -6,6 +6,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +17,23 @@ import org.jspecify.annotations.Nullable;
  * @param path decoded
  * @param query with its question mark, empty if there is none
  */
-record RequestTarget(String path, String query) {
+public record RequestTarget(String path, String query) {
+    /** Precedes the path if the client takes the server for a proxy. */
+    private static final Pattern ORIGIN = Pattern.compile("^https?://[^/?]*");
+
     private static final String OLD_GATEWAY = "/v3beta/";
 
+    /** Returns the path and the query, neither decoded nor normalized. */
+    public static String raw(HttpRequest request) {
+        var raw = ORIGIN.matcher(request.getHeader("raw-request-uri")
+                        .map(HttpHeader::value)
+                        .orElse(""))
+                .replaceFirst("");
+        return raw.startsWith("/") ? raw : request.getUri().getPathString() + query(request);
+    }
+
     static RequestTarget of(HttpRequest request) {
-        var raw = request.getHeader("raw-request-uri").map(HttpHeader::value).orElse("");
-        if (!raw.startsWith("/")) raw = request.getUri().getPathString() + query(request);
+        var raw = raw(request);
         int queryStart = raw.indexOf('?');
         var path = decoded(queryStart < 0 ? raw : raw.substring(0, queryStart));
         if (path.startsWith(OLD_GATEWAY)) path = "/v3/" + path.substring(OLD_GATEWAY.length());

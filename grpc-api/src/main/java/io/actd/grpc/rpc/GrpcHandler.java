@@ -73,6 +73,7 @@ public final class GrpcHandler {
     private static final int REFLECTION_STREAM_BYTES = 64 << 10;
 
     private final RequestProcessor processor;
+    private final RpcMethods methods;
     private final BooleanSupplier serving;
     private final SharedKillSwitch shutdown = KillSwitches.shared("health");
     private final int maxBytes;
@@ -92,10 +93,15 @@ public final class GrpcHandler {
      * @param requestTimeout how long a message may take to arrive completely
      */
     public GrpcHandler(
-            RequestProcessor processor, Materializer materializer, BooleanSupplier serving, Duration requestTimeout) {
+            RequestProcessor processor,
+            RpcMethods methods,
+            Materializer materializer,
+            BooleanSupplier serving,
+            Duration requestTimeout) {
         this.requestTimeout = requestTimeout;
         this.serving = serving;
         this.processor = processor;
+        this.methods = methods;
         this.maxBytes = processor.settings().limits().maxReceiveBytes();
         this.materializer = materializer;
         this.memory = processor.memory();
@@ -126,7 +132,7 @@ public final class GrpcHandler {
 
     /** True if the path names a method, whatever the content type says. */
     public boolean hasMethod(HttpRequest request) {
-        return RpcMethods.of(segment(request.uri().path(), 0))
+        return methods.of(segment(request.uri().path(), 0))
                 .containsKey(segment(request.uri().path(), 1));
     }
 
@@ -141,7 +147,7 @@ public final class GrpcHandler {
         try {
             if (serviceName.equals(REFLECTION) && methodName.equals("ServerReflectionInfo")) return reflect(request);
             if (serviceName.equals(Health.name)) return health(request);
-            var service = RpcMethods.of(serviceName);
+            var service = methods.of(serviceName);
             if (service.isEmpty()) return unknown(request, "unknown service " + serviceName);
             var method = service.get(methodName);
             if (method == null) return unknown(request, "unknown method " + methodName + " for service " + serviceName);

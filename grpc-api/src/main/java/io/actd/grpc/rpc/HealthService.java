@@ -55,7 +55,7 @@ record HealthService(RequestProcessor processor, Caller caller, BooleanSupplier 
     }
 
     private <Q extends Message> RpcMethod<Q> method(String name, Q request) {
-        return RpcMethod.of(name, request, (same, from) -> new Report(request, this));
+        return RpcMethod.of(name, request, same -> new Report(request, this));
     }
 
     private static HealthCheckResponse response(ServingStatus status) {

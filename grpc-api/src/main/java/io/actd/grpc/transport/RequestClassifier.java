@@ -41,11 +41,11 @@ public final class RequestClassifier {
     }
 
     /** @param jsonRoutes the methods of the JSON gateway by their paths */
-    public RequestClassifier(RequestProcessor processor, Map<String, RpcMethod<?>> jsonRoutes) {
+    public RequestClassifier(RequestProcessor processor, RpcMethods methods, Map<String, RpcMethod<?>> jsonRoutes) {
         long maxBytes = processor.settings().limits().maxReceiveBytes();
         this.put = new Route(Priority.NORMAL, maxBytes, false);
         this.processor = processor;
-        for (var method : RpcMethods.all()) {
+        for (var method : methods.all()) {
             var name = method.descriptor();
             add(
                     "/" + name.getService().getFullName() + "/" + name.getName(),

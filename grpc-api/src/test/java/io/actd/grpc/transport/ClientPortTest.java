@@ -13,7 +13,6 @@ import io.actd.grpc.TestServer;
 import io.actd.grpc.TrafficType;
 import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.grpc.plain.PlainApi;
 import io.actd.grpc.recorded.Certificates;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -132,7 +131,7 @@ class ClientPortTest {
         int port = member.api()
                 .bind(new ListenEndpoint(ANY_PORT, false, certificates.server(false)), TrafficType.ALL)
                 .port();
-        var put = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + PlainApi.PATH + "a?unknown=1"))
+        var put = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + "/v3/missing"))
                 .PUT(HttpRequest.BodyPublishers.ofByteArray(new byte[1 << 20]))
                 .build();
         var http = HttpClient.newBuilder().sslContext(certificates.client("")).build();
@@ -140,7 +139,7 @@ class ClientPortTest {
             var response =
                     http.sendAsync(put, HttpResponse.BodyHandlers.ofString()).get(15, TimeUnit.SECONDS);
             assertEquals(HttpClient.Version.HTTP_2, response.version());
-            assertEquals(400, response.statusCode(), response.body());
+            assertEquals(404, response.statusCode(), response.body());
         } finally {
             http.shutdownNow();
         }

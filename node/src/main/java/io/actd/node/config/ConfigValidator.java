@@ -48,13 +48,12 @@ public final class ConfigValidator {
         validator.checkCertificates();
         validator.checkTlsFiles();
         AuthSettings.of(settings);
-        DnsFlags.of(settings);
+        validator.checkExtensions();
         validator.checkHttpUrls();
         validator.checkTracing();
         validator.checkCompactHashInterval();
         validator.checkFeatureGates();
         validator.checkLimits();
-        validator.checkKeyPrefix("service-prefix");
         validator.checkSupported();
         validator.warnAboutPlaintextUrls();
         validator.warnAboutValues();
@@ -271,10 +270,11 @@ public final class ConfigValidator {
         }
     }
 
-    /** Without the slash, {@code /services} would also cover {@code /services-private/}. */
-    private void checkKeyPrefix(String flag) throws ConfigException {
-        if (!settings.text(flag).endsWith("/")) {
-            throw new ConfigException("--" + flag + " must end with a slash (set to \"" + settings.text(flag) + "\")");
+    private void checkExtensions() throws ConfigException {
+        try {
+            for (var extension : settings.extensions()) extension.validate(settings);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(String.valueOf(e.getMessage()));
         }
     }
 

@@ -1,9 +1,9 @@
 package io.actd.node.config;
 
 import io.actd.actors.member.MemberConfig;
-import io.actd.extensions.registry.dns.DnsSettings;
-import io.actd.extensions.registry.health.Network;
+import io.actd.extensions.Extension;
 import io.actd.grpc.config.ApiConfig;
+import io.actd.node.extension.Extensions;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FeatureGate;
@@ -26,6 +26,7 @@ import java.util.Set;
  * The configuration of a member, built from flags that {@link ConfigValidator} has accepted.
  *
  * @param member the settings of Raft and the store, without the {@link MemberIdentity}, which is determined at startup
+ * @param flags the values that the extensions read
  * @param backend the storage engine; if empty, the engine that created the store, or the best available one for a new store
  */
 public record NodeConfig(
@@ -35,10 +36,10 @@ public record NodeConfig(
         MemberConfig member,
         Optional<StorageEngine> backend,
         Api api,
-        Services services,
         Security security,
         Observability observability,
-        Map<FeatureGate, Boolean> gates) {
+        Map<FeatureGate, Boolean> gates,
+        FlagValues flags) {
     /**
      * The URLs that this member listens on and advertises.
      *
@@ -78,15 +79,6 @@ public record NodeConfig(
             ApiConfig.ConnectionLimits connections,
             ApiConfig.HttpAccess httpAccess,
             Set<ApiConfig.ApiFeature> features) {}
-
-    /**
-     * The settings of service discovery.
-     *
-     * @param prefix the key prefix of service instances; ends with a slash
-     * @param dns empty if DNS is disabled
-     * @param checkNetworks the networks that health checks may probe; empty if they are off
-     */
-    public record Services(String prefix, Optional<DnsSettings> dns, List<Network> checkNetworks) {}
 
     /**
      * TLS for clients and peers, authentication and auditing.
@@ -131,7 +123,7 @@ public record NodeConfig(
                 bootstrap.replaceLostDisks(),
                 Optional.empty(),
                 bootstrap.managed());
-        return new NodeConfig(name, urls, updated, member, backend, api, services, security, observability, gates);
+        return new NodeConfig(name, urls, updated, member, backend, api, security, observability, gates, flags);
     }
 
     /** Returns the directory that contains {@code member/}. */
@@ -147,7 +139,7 @@ public record NodeConfig(
     /**
      * Builds the configuration from validated flags. Blocks on DNS if {@code --discovery-srv} is set.
      *
-     * @throws ConfigException if the SRV lookup fails, or the auth, audit or DNS flags are invalid
+     * @throws ConfigException if the SRV lookup fails, or the auth or audit flags are invalid
      */
     public static NodeConfig of(FlagValues flags) throws ConfigException {
         return new NodeConfigReader(flags).read();
@@ -159,11 +151,16 @@ public record NodeConfig(
      * @throws IllegalArgumentException if a flag is unknown or its value is invalid
      */
     public static NodeConfig parse(Map<String, String> flags) {
+        return parse(flags, Extensions.ALL);
+    }
+
+    /** Like {@link #parse(Map)}, for a member that has only these extensions. */
+    public static NodeConfig parse(Map<String, String> flags, List<Extension> extensions) {
         List<String> args = flags.entrySet().stream()
                 .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
                 .toList();
         try {
-            var settings = CommandLine.parse(FlagTable.load(), args);
+            var settings = CommandLine.parse(FlagTable.load(extensions), args);
             ConfigValidator.check(settings);
             return of(settings);
         } catch (UsageException | ConfigException e) {

@@ -3,12 +3,10 @@ package io.actd.node.config;
 import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberConfig.Reconfiguration;
-import io.actd.extensions.registry.health.Network;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.node.config.NodeConfig.Api;
 import io.actd.node.config.NodeConfig.Bootstrap;
 import io.actd.node.config.NodeConfig.Observability;
-import io.actd.node.config.NodeConfig.Services;
 import io.actd.node.config.NodeConfig.Urls;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FeatureGate;
@@ -22,7 +20,6 @@ import io.actd.protocol.extension.MembershipSettings;
 import io.actd.statemachine.operation.RequestLimits;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -52,10 +49,10 @@ record NodeConfigReader(FlagValues flags) {
                 member,
                 backend(),
                 api(member),
-                new Services(flags.text("service-prefix"), DnsFlags.of(flags), checkNetworks()),
                 SecurityFlags.read(flags),
                 observability(),
-                flags.gates());
+                flags.gates(),
+                flags);
     }
 
     private Urls urls() throws ConfigException {
@@ -128,24 +125,8 @@ record NodeConfigReader(FlagValues flags) {
                 new ApiConfig.HttpAccess(Set.copyOf(flags.list("cors")), Set.copyOf(flags.list("host-whitelist"))),
                 ApiConfig.ApiFeature.select(feature -> switch (feature) {
                     case JSON_GATEWAY -> flags.bool("enable-grpc-gateway");
-                    case CONSOLE -> flags.bool("enable-grpc-gateway") && flags.bool("enable-console");
                     case LEARNER_READS -> flags.bool("learner-linearizable-reads");
                 }));
-    }
-
-    private List<Network> checkNetworks() throws ConfigException {
-        var networks = new ArrayList<Network>();
-        for (var cidr : flags.list("health-check-networks")) {
-            try {
-                networks.add(Network.parse(cidr.strip()));
-            } catch (IllegalArgumentException e) {
-                throw new ConfigException(
-                        "--health-check-networks: \"" + cidr + "\" is not a network such as 10.0.0.0/8");
-            }
-        }
-        if (!networks.isEmpty() && flags.text("service-prefix").startsWith("/health/"))
-            throw new ConfigException("--service-prefix must be outside /health/, which health checks use");
-        return List.copyOf(networks);
     }
 
     private Observability observability() {

@@ -1,6 +1,8 @@
 package io.actd.node.flag;
 
 import com.google.common.io.Resources;
+import io.actd.extensions.Extension;
+import io.actd.node.extension.Extensions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -48,21 +50,34 @@ public final class FlagTable {
         record Removed(String name) implements Name {}
     }
 
+    private final List<Extension> extensions;
     private final Map<String, List<Flag>> groups = new LinkedHashMap<>();
     private final Map<String, Flag> flags = new LinkedHashMap<>();
     private final Map<String, Name> names = new LinkedHashMap<>();
 
-    /** Parses the {@code flags.table} resource. */
+    /** Returns the flags of the core and of all extensions. */
     public static FlagTable load() {
+        return load(Extensions.ALL);
+    }
+
+    /** Returns the flags of the core and of these extensions. */
+    public static FlagTable load(List<Extension> extensions) {
+        var lines = new ArrayList<>(linesOf(FlagTable.class));
+        for (var extension : extensions) lines.addAll(linesOf(extension.getClass()));
+        return new FlagTable(lines, extensions);
+    }
+
+    private static List<String> linesOf(Class<?> owner) {
         try {
-            var resource = Resources.getResource(FlagTable.class, "flags.table");
-            return new FlagTable(Resources.readLines(resource, StandardCharsets.UTF_8));
+            var resource = owner.getResource("flags.table");
+            return resource == null ? List.of() : Resources.readLines(resource, StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private FlagTable(List<String> lines) {
+    private FlagTable(List<String> lines, List<Extension> extensions) {
+        this.extensions = extensions;
         var group = new ArrayList<Flag>();
         for (var line : lines) {
             if (line.isBlank() || line.startsWith("#")) continue;
@@ -110,6 +125,10 @@ public final class FlagTable {
         var flag = flags.get(name);
         if (flag == null) throw new IllegalArgumentException("no flag " + name);
         return flag;
+    }
+
+    List<Extension> extensions() {
+        return extensions;
     }
 
     /** Returns all flags in table order, including hidden ones. */

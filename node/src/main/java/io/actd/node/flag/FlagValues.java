@@ -1,6 +1,16 @@
 package io.actd.node.flag;
 
+import io.actd.extensions.Extension;
+import io.actd.extensions.Flags;
+import io.actd.extensions.MemberSetup;
+import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.SystemDisk;
 import io.actd.protocol.GoDuration;
+import io.actd.requests.service.RpcMethods;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -8,13 +18,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 
 /**
  * The values of all flags, from any source. Values are type-checked when set, so reading one as its declared type never
  * fails. Not thread-safe while being populated; read-only afterwards.
  */
-public final class FlagValues {
+public final class FlagValues implements Flags {
     private final FlagTable table;
     private final Map<String, String> given = new HashMap<>();
     /** The names, current or deprecated, under which values were set, in order. */
@@ -45,7 +56,32 @@ public final class FlagValues {
         }
     }
 
-    /** Returns whether the flag was set explicitly, even to its default. */
+    /** Returns the extensions whose flags these values include. */
+    public List<Extension> extensions() {
+        return table.extensions();
+    }
+
+    /** Sets up those extensions with these values, for one start of a member. */
+    public MemberSetup setUpExtensions(MetricRegistry metrics, Environment environment) {
+        return MemberSetup.of(extensions(), this, metrics, environment);
+    }
+
+    /** Returns the methods that a member with the default flags serves, for the tests that cover all of them. */
+    public static RpcMethods defaultMethods() {
+        var environment = new Environment(
+                Clock.system(), new SystemDisk(), new Random(), new Failpoints(), MemoryBudgets.ofHeap(1 << 30));
+        return new FlagValues(FlagTable.load())
+                .setUpExtensions(new MetricRegistry(), environment)
+                .forApi()
+                .methods();
+    }
+
+    @Override
+    public boolean isDeclared(String name) {
+        return table.find(name).isPresent();
+    }
+
+    @Override
     public boolean isSet(String name) {
         return given.containsKey(table.get(name).name());
     }
@@ -67,22 +103,22 @@ public final class FlagValues {
         return List.copyOf(usedNames);
     }
 
-    /** Returns the unparsed value, or the default. */
+    @Override
     public String text(String name) {
         return given.getOrDefault(name, table.get(name).defaultValue());
     }
 
-    /** Returns the value of a {@code bool} flag. */
+    @Override
     public boolean bool(String name) {
         return read(name, FlagType::parseBool);
     }
 
-    /** Returns the value of an {@code int} or {@code uint} flag. */
+    @Override
     public long number(String name) {
         return read(name, FlagType::parseLong);
     }
 
-    /** Returns the value of a {@code duration} flag; it may be negative. */
+    @Override
     public Duration duration(String name) {
         return read(name, GoDuration::parse);
     }
@@ -97,14 +133,14 @@ public final class FlagValues {
         return text(name).isEmpty() ? Map.of() : read(name, Url::parseMap);
     }
 
-    /** Returns the comma-separated elements, trimmed. */
+    @Override
     public List<String> list(String name) {
         var text = text(name);
         if (text.isEmpty()) return List.of();
         return Arrays.stream(text.split(",")).map(String::trim).toList();
     }
 
-    /** Returns the value unless it is the empty string. */
+    @Override
     public Optional<String> optional(String name) {
         return Optional.of(text(name)).filter(t -> !t.isEmpty());
     }

@@ -3,6 +3,9 @@ package io.actd.node.metrics;
 import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
 import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.grpc.metrics.HistogramBuckets;
+import io.actd.grpc.metrics.MetricFamily;
+import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.node.tracing.Tracing;
 import io.actd.protocol.api.Rpc;
 import io.actd.requests.GrpcStatus;

@@ -1,5 +1,6 @@
 package io.actd.node.metrics;
 
+import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.protocol.extension.ClientLoad;
 import io.actd.requests.RequestProcessor;
 import io.actd.statemachine.operation.Operation.Priority;

@@ -1,5 +1,7 @@
 package io.actd.node.metrics;
 
+import io.actd.grpc.metrics.HistogramBuckets;
+import io.actd.grpc.metrics.MetricRegistry;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import java.util.concurrent.atomic.AtomicInteger;
 

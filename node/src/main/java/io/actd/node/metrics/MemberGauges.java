@@ -1,6 +1,8 @@
 package io.actd.node.metrics;
 
 import io.actd.actors.member.MemberApi;
+import io.actd.grpc.metrics.HistogramBuckets;
+import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
 import io.actd.persistence.identity.MemberIds;

@@ -4,6 +4,9 @@ import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.SnapshotMetrics;
+import io.actd.grpc.metrics.HistogramBuckets;
+import io.actd.grpc.metrics.MetricFamily;
+import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.node.tracing.Tracing;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.extension.MembershipEvent;

@@ -5,9 +5,8 @@ import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerMetrics;
-import io.actd.extensions.registry.dns.DnsMetrics;
-import io.actd.extensions.registry.health.CheckMetrics;
 import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.log.LogOutput;
 import io.actd.node.tracing.Tracing;
@@ -89,9 +88,9 @@ public final class NodeMetrics {
         return api;
     }
 
-    /** Registers the metrics of health checks, and returns their recorder. Call it at most once. */
-    public CheckMetrics registerHealthChecks() {
-        return new CheckMeters(registry);
+    /** Returns the registry, to which extensions add their metrics. */
+    public MetricRegistry registry() {
+        return registry;
     }
 
     /** Flushes pending spans and stops the span exporter, if any. */
@@ -112,11 +111,6 @@ public final class NodeMetrics {
     /** Registers the gauges of queues and clients. Call it at most once. */
     public void bindClients(RequestProcessor processor) {
         new ClientGauges(registry, processor).register();
-    }
-
-    /** Registers the metrics of the DNS server, and returns their recorder. */
-    public DnsMetrics registerDns() {
-        return new DnsMeters(registry);
     }
 
     /** Binds the gauges of the member's state, which report 0 until then. */

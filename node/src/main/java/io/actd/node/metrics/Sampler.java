@@ -3,6 +3,7 @@ package io.actd.node.metrics;
 import io.actd.actors.maintenance.SpaceMonitor;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
+import io.actd.grpc.metrics.HistogramBuckets;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.protocol.extension.MetricSample;

@@ -4,6 +4,8 @@ import static io.actd.persistence.identity.MemberIds.hex;
 
 import com.google.protobuf.TextFormat;
 import io.actd.actors.member.MemberApi;
+import io.actd.grpc.metrics.MetricFamily;
+import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.api.AlarmType;

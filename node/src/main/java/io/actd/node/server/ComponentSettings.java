@@ -7,6 +7,7 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerConfig;
 import io.actd.grpc.audit.AuditConfig;
 import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.config.ApiExtensions;
 import io.actd.node.config.MemberIdentity;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
@@ -58,7 +59,7 @@ final class ComponentSettings {
                 .withIdentity(identity.self(), identity.clusterId(), identity.start(), identity.members());
     }
 
-    static ApiConfig api(NodeConfig config, Security security) {
+    static ApiConfig api(NodeConfig config, Security security, ApiExtensions extensions) {
         return new ApiConfig(
                 Version.ETCD,
                 config.member().electionTimeout(),
@@ -66,9 +67,13 @@ final class ComponentSettings {
                 config.api().connections(),
                 config.api().httpAccess(),
                 config.api().features(),
-                ByteString.copyFromUtf8(config.services().prefix()),
+                ByteString.copyFromUtf8(
+                        config.flags().isDeclared("service-prefix")
+                                ? config.flags().text("service-prefix")
+                                : ""),
                 security.auth(),
-                audit(config, security));
+                audit(config, security),
+                extensions);
     }
 
     static @Nullable AuditConfig audit(NodeConfig config, Security security) {

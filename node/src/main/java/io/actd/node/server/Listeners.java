@@ -2,11 +2,10 @@ package io.actd.node.server;
 
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PekkoCluster;
-import io.actd.extensions.registry.client.LocalClient;
-import io.actd.extensions.registry.dns.DnsServer;
 import io.actd.grpc.ApiServer;
 import io.actd.grpc.TrafficType;
 import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.config.ApiExtensions;
 import io.actd.grpc.http.HttpEndpoints;
 import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.transport.ClientPort;
@@ -16,7 +15,6 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.Url;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.persistence.environment.Clock;
-import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.LimitReporter;
 import io.actd.requests.RequestProcessor;
@@ -67,6 +65,7 @@ final class Listeners {
     private final NodeConfig config;
     private final NodeMetrics metrics;
     private final Security security;
+    private final ApiConfig apiConfig;
     private final List<String> clientUrls = new CopyOnWriteArrayList<>();
     private final List<String> httpUrls = new CopyOnWriteArrayList<>();
     private final List<ClientPort> clientPorts = new CopyOnWriteArrayList<>();
@@ -78,11 +77,17 @@ final class Listeners {
     private volatile boolean clientsOpen;
     private volatile boolean closing;
 
-    Listeners(ActorSystem<?> system, NodeConfig config, NodeMetrics metrics, Security security) {
+    Listeners(
+            ActorSystem<?> system,
+            NodeConfig config,
+            NodeMetrics metrics,
+            Security security,
+            ApiExtensions extensions) {
         this.system = system;
         this.config = config;
         this.metrics = metrics;
         this.security = security;
+        this.apiConfig = ComponentSettings.api(config, security, extensions);
     }
 
     /**
@@ -92,16 +97,15 @@ final class Listeners {
      */
     void openMetrics(Supplier<String> waitReason) throws StartupException {
         var handler = new MetricsHandler(system, () -> endpoints, waitReason);
-        var api = ComponentSettings.api(config, security);
-        var limits =
-                new ClientLimits(api.connections().maxPerAddress(), new LimitReporter(metrics.api(), Clock.system()));
+        var limits = new ClientLimits(
+                apiConfig.connections().maxPerAddress(), new LimitReporter(metrics.api(), Clock.system()));
         // Separate budgets, so that an overloaded member still responds to probes.
         var memory = MemoryBudgets.ofHeap(METRICS_HEAP_BYTES);
         open(
                 config.urls().metrics(),
                 () -> false,
-                endpoint ->
-                        new ClientPort(endpoint, handler, RequestClassifier.BY_ADDRESS, system, api, memory, limits),
+                endpoint -> new ClientPort(
+                        endpoint, handler, RequestClassifier.BY_ADDRESS, system, apiConfig, memory, limits),
                 port -> stops.add(() -> port.stop(GRACE_PERIOD)));
     }
 
@@ -116,12 +120,15 @@ final class Listeners {
 
     /** Returns the request processor of the member, which its health endpoints use from now on. */
     RequestProcessor bindMember(MemberApi member) {
-        var api = ComponentSettings.api(config, security);
-        var processor = ApiServer.processor(system, member, api, metrics.api());
+        var processor = ApiServer.processor(system, member, apiConfig, metrics.api());
         metrics.bindClients(processor);
         member.events().history().bindActivity(processor.activity()::report);
         endpoints = HttpEndpoints.withoutGateway(
-                processor, api, metrics.api(), SystemMaterializer.get(system).materializer(), this::isServing);
+                processor,
+                apiConfig,
+                metrics.api(),
+                SystemMaterializer.get(system).materializer(),
+                this::isServing);
         return processor;
     }
 
@@ -145,25 +152,6 @@ final class Listeners {
         });
     }
 
-    /** Opens the DNS ports, if any. They close with the metrics ports, or with the actor system at the latest. */
-    void openDns(LocalClient client, Environment environment, BooleanSupplier serving) throws StartupException {
-        var settings = config.services().dns();
-        if (settings.isEmpty()) return;
-        var host = config.urls().advertisedClients().stream()
-                .filter(url -> !url.unix())
-                .map(Url::host)
-                .findFirst()
-                .orElse("localhost");
-        try {
-            var dns = new DnsServer(settings.get(), host, client, environment, serving, metrics.registerDns());
-            stops.add(() -> dns.stop().thenApply(stopped -> Done.getInstance()));
-            system.classicSystem()
-                    .registerOnTermination((Runnable) () -> dns.stop().join());
-        } catch (IOException e) {
-            throw new StartupException(String.valueOf(e.getMessage()), e);
-        }
-    }
-
     /** True from the moment the last client port is open until a shutdown begins. */
     boolean isServing() {
         return clientsOpen && !closing;
@@ -182,8 +170,7 @@ final class Listeners {
     }
 
     ApiServer prepareClients(RequestProcessor processor) {
-        return new ApiServer(
-                system, processor, ComponentSettings.api(config, security), metrics.api(), this::isServing);
+        return new ApiServer(system, processor, apiConfig, metrics.api(), this::isServing);
     }
 
     /**
@@ -242,8 +229,7 @@ final class Listeners {
         bindClients(api);
         clientsOpen = true;
         log.info("ready to serve client requests");
-        if (config.api().features().contains(ApiConfig.ApiFeature.CONSOLE))
-            logConsole(urls.http().isEmpty() ? clientUrls : httpUrls);
+        api.announce(urls.http().isEmpty() ? clientUrls : httpUrls);
         logServing(clientUrls, urls.http().isEmpty() ? "grpc+http" : "grpc");
         logServing(httpUrls, "http");
     }
@@ -290,13 +276,6 @@ final class Listeners {
         }
     }
 
-    private static void logConsole(List<String> urls) {
-        for (var url : urls) {
-            if (url.startsWith("http"))
-                log.atInfo().addKeyValue("url", url + "/ui/").log("serving the web console");
-        }
-    }
-
     private static void logServing(List<String> urls, String traffic) {
         for (var url : urls) {
             log.atInfo()
@@ -332,7 +311,7 @@ final class Listeners {
         return new ClientDrain(system, member, api, clientPorts).run().handle((nothing, failure) -> Done.getInstance());
     }
 
-    /** Completes when the metrics, management and DNS ports are closed. */
+    /** Completes when the metrics and management ports are closed. */
     CompletionStage<Done> closeMetrics() {
         var stopped = stops.stream().map(s -> s.get().toCompletableFuture()).toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(stopped).handle((nothing, failure) -> Done.getInstance());

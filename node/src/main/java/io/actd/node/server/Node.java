@@ -13,8 +13,8 @@ import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.PeerConfig;
 import io.actd.actors.peer.PekkoCluster;
 import io.actd.actors.peer.TcpNetwork;
-import io.actd.extensions.registry.client.LocalClient;
-import io.actd.extensions.registry.health.HealthChecker;
+import io.actd.extensions.MemberSetup;
+import io.actd.extensions.OpenedMember;
 import io.actd.grpc.ApiServer;
 import io.actd.grpc.audit.AuditLog;
 import io.actd.node.config.InitialCluster;
@@ -29,6 +29,7 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.raft.LogRollbackException;
+import io.actd.requests.RequestProcessor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -72,6 +73,7 @@ public final class Node {
     private final CompletableFuture<RejoinException> mustRejoin = new CompletableFuture<>();
 
     private final NodeMetrics metrics;
+    private final MemberSetup extensions;
     private final PekkoCluster cluster;
     private final TcpNetwork network;
     private final ActorSystem<Object> system;
@@ -83,7 +85,7 @@ public final class Node {
 
     private volatile boolean stopping;
 
-    private volatile @Nullable LocalClient localClient;
+    private volatile @Nullable RequestProcessor processor;
 
     Node(NodeConfig config, Security security, Failpoints failpoints, HostProcess host, ShutdownThread shutdownThread) {
         var clock = host.clock();
@@ -96,6 +98,7 @@ public final class Node {
         shutdownThread.onClose(MemoryBudgets::leaveProcess);
         this.metrics = new NodeMetrics(config);
         shutdownThread.onClose(metrics::close);
+        this.extensions = config.flags().setUpExtensions(metrics.registry(), environment);
         var tls = new PeerTls(
                 () -> security.peersOrOpen(config),
                 () -> Security.memberHosts(config, opened.getNow(null)),
@@ -112,7 +115,7 @@ public final class Node {
         var audited = ComponentSettings.audit(config, security);
         if (audited != null) metrics.onMembershipChanged(new AuditLog(audited)::membershipChanged);
         this.system = systems.create(Guardian.create(this::member), PeerConfig.withoutCluster());
-        this.listeners = new Listeners(system, config, metrics, security);
+        this.listeners = new Listeners(system, config, metrics, security, extensions.forApi());
         this.restarter = new NodeRestarter(host, this::shutDown);
     }
 
@@ -141,7 +144,8 @@ public final class Node {
 
     private Behavior<Member.Command> member(MemberConfig memberConfig) {
         var storage = StorageSettings.DEFAULT.withEngine(BackendFactory.of(config.backend()));
-        var dependencies = new MemberDependencies(environment, storage, host.network(network), metrics.member());
+        var dependencies = new MemberDependencies(
+                environment, storage, host.network(network), metrics.member(), extensions.forMember());
         return Member.create(memberConfig, dependencies, opened::complete, ready);
     }
 
@@ -266,19 +270,16 @@ public final class Node {
     private void run(MemberIdentity identity, boolean restart) throws StartupException {
         // Registered before the member starts, so that its exit reason is reported before the actor system terminates.
         ready.thenAccept(member -> member.whenExited().thenAccept(exit -> onMemberExit(exit, member.failure())));
-        system.tell(new Guardian.Start(ComponentSettings.member(config, identity)));
+        var memberConfig = ComponentSettings.member(config, identity);
+        system.tell(new Guardian.Start(memberConfig));
         await(CompletableFuture.anyOf(opened, ready));
         var openedMember = opened.join();
         metrics.bind(openedMember);
         var processor = listeners.bindMember(openedMember);
-        localClient = new LocalClient(system, processor);
-        // Until the member is ready its store may lag, which is better than no answer only if there is no leader.
-        listeners.openDns(
-                localClient(),
-                environment,
-                () -> openedMember.serviceError() == null
-                        && (readyMember() != null
-                                || (restart && !openedMember.status().hasLeader())));
+        this.processor = processor;
+        var forExtensions =
+                new OpenedMember(system, memberConfig, openedMember, processor, restart, () -> readyMember() != null);
+        runStartTasks(extensions::opened, forExtensions);
         ApiServer clients;
         try {
             clients = listeners.prepareClients(processor);
@@ -297,24 +298,21 @@ public final class Node {
                         openedMember.state().members().managed().get()));
         MarkerFile.RESTORED.delete(environment, config.dataDir());
         if (config.bootstrap().forceNew()) MarkerFile.SUPERSEDED.delete(environment, config.dataDir());
-        startHealthChecks();
+        runStartTasks(extensions::serving, forExtensions);
         listeners.openClients(clients);
     }
 
-    /** Returns a client with the member's own authority, as DNS and health checks use it. */
-    public LocalClient localClient() {
-        return Objects.requireNonNull(localClient);
+    private void runStartTasks(MemberSetup.StartTask tasks, OpenedMember member) throws StartupException {
+        try {
+            tasks.run(member);
+        } catch (IOException e) {
+            throw new StartupException(String.valueOf(e.getMessage()), e);
+        }
     }
 
-    private void startHealthChecks() {
-        var services = config.services();
-        if (services.checkNetworks().isEmpty()) return;
-        HealthChecker.start(
-                localClient(),
-                services.prefix(),
-                services.checkNetworks(),
-                environment,
-                metrics.registerHealthChecks());
+    /** Returns the request processor of the running member. */
+    public RequestProcessor processor() {
+        return Objects.requireNonNull(current().processor);
     }
 
     private void restart(Callable<Node> launch) {

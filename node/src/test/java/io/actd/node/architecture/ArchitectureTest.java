@@ -178,7 +178,7 @@ class ArchitectureTest {
     void registry_reachesTheMemberOnlyThroughRequests() {
         noClasses()
                 .that()
-                .resideInAPackage("io.actd.extensions.registry..")
+                .resideInAPackage("io.actd.extensions.registry.*")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching("io.actd.*\\.(StateMachine|State|MvccStore|WatchHub|\\w+Api)")

@@ -71,7 +71,7 @@ final class DnsMember implements AutoCloseable {
     }
 
     LocalClient local() {
-        return Objects.requireNonNull(node).localClient();
+        return new LocalClient(Objects.requireNonNull(node).processor());
     }
 
     MemberApi api() {

@@ -72,7 +72,7 @@ final class CheckedMember implements AutoCloseable {
     }
 
     LocalClient local() {
-        return node.localClient();
+        return new LocalClient(node.processor());
     }
 
     MemberApi api() {

@@ -2,6 +2,7 @@ package io.actd.node.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.actd.grpc.metrics.HistogramBuckets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

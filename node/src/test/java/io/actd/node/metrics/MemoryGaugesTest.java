@@ -2,6 +2,7 @@ package io.actd.node.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import org.junit.jupiter.api.Test;

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.actd.grpc.metrics.ApiMetrics.Format;
+import io.actd.grpc.metrics.HistogramBuckets;
+import io.actd.grpc.metrics.MetricFamily;
+import io.actd.grpc.metrics.MetricRegistry;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;

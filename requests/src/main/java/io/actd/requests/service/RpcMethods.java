@@ -1,5 +1,6 @@
 package io.actd.requests.service;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.Message;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AuthDisableRequest;
@@ -112,28 +113,29 @@ import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.quota.QuotaList;
 import io.actd.statemachine.quota.QuotaSet;
 import io.actd.statemachine.quota.Usage;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The API of a member: the operation of each method. Every transport and the conformance test enumerate this table. */
+/** The API of a member: the operation of each method. The core's methods are listed here, and extensions add theirs. */
 public final class RpcMethods {
-    /** The methods by their names, by the full names of their services. */
-    private static final Map<String, Map<String, RpcMethod<?>>> SERVICES = new LinkedHashMap<>();
+    private static final List<RpcMethod<?>> CORE = new ArrayList<>();
 
     public static final RpcMethod<RangeRequest> RANGE = add("Range", RangeRequest.getDefaultInstance(), Range::new);
     public static final RpcMethod<RangeRequest> RANGE_STREAM =
             add("RangeStream", RangeRequest.getDefaultInstance(), RangeStream::new);
     public static final RpcMethod<PutRequest> PUT =
-            add(RpcMethod.of("Put", PutRequest.getDefaultInstance(), RpcMethods::put));
+            add(RpcMethod.forCaller("Put", PutRequest.getDefaultInstance(), RpcMethods::put));
     public static final RpcMethod<DeleteRangeRequest> DELETE_RANGE =
             add("DeleteRange", DeleteRangeRequest.getDefaultInstance(), DeleteRange::new);
     public static final RpcMethod<TxnRequest> TXN =
-            add(RpcMethod.of("Txn", TxnRequest.getDefaultInstance(), RpcMethods::txn));
-    public static final RpcMethod<WatchRequest> WATCH = add(
-            method("Watch", WatchRequest.getDefaultInstance(), WatchKeys::new).with(WatchKeys::serve));
+            add(RpcMethod.forCaller("Txn", TxnRequest.getDefaultInstance(), RpcMethods::txn));
+    public static final RpcMethod<WatchRequest> WATCH =
+            add(RpcMethod.of("Watch", WatchRequest.getDefaultInstance(), WatchKeys::new)
+                    .with(WatchKeys::serve));
     public static final RpcMethod<AuthenticateRequest> AUTHENTICATE =
             add("Authenticate", AuthenticateRequest.getDefaultInstance(), Authenticate::new);
 
@@ -142,7 +144,7 @@ public final class RpcMethods {
 
         add("LeaseGrant", LeaseGrantRequest.getDefaultInstance(), LeaseGrant::new);
         add("LeaseRevoke", LeaseRevokeRequest.getDefaultInstance(), LeaseRevoke::new);
-        add(method("LeaseKeepAlive", LeaseKeepAliveRequest.getDefaultInstance(), LeaseKeepAlive::new)
+        add(RpcMethod.of("LeaseKeepAlive", LeaseKeepAliveRequest.getDefaultInstance(), LeaseKeepAlive::new)
                 .with(LeaseKeepAlive::serve));
         add("LeaseTimeToLive", LeaseTimeToLiveRequest.getDefaultInstance(), LeaseQuery.TimeToLive::new);
         add("LeaseLeases", LeaseLeasesRequest.getDefaultInstance(), LeaseQuery.Leases::new);
@@ -154,7 +156,7 @@ public final class RpcMethods {
         add("MemberList", MemberListRequest.getDefaultInstance(), MemberList::new);
 
         add("Alarm", AlarmRequest.getDefaultInstance(), RpcMethods::alarm);
-        add(RpcMethod.of("Status", StatusRequest.getDefaultInstance(), StatusReport.OfMember::of));
+        add(RpcMethod.forCaller("Status", StatusRequest.getDefaultInstance(), StatusReport.OfMember::of));
         add("Defragment", DefragmentRequest.getDefaultInstance(), StoreScan.Defragment::new);
         add("Hash", HashRequest.getDefaultInstance(), StoreScan.Hash::new);
         add("HashKV", HashKVRequest.getDefaultInstance(), StoreScan.HashKv::new);
@@ -193,21 +195,28 @@ public final class RpcMethods {
         add("Leader", LeaderRequest.getDefaultInstance(), request -> new ElectionLeader(request, true));
         add("Observe", LeaderRequest.getDefaultInstance(), Observe::new);
 
-        add(RpcMethod.of(
+        add(RpcMethod.forCaller(
                 "Usage",
                 UsageRequest.getDefaultInstance(),
                 (request, caller) -> new Usage(request, caller.deadlineNanos())));
-        add(
-                "MembershipSet",
-                MembershipSetRequest.getDefaultInstance(),
-                request -> new ManagedCommands.Configure(request, 0));
-        add("MemberDrain", MemberDrainRequest.getDefaultInstance(), request -> new ManagedCommands.Drain(request, 0));
+        add(RpcMethod.of(
+                        "MembershipSet",
+                        MembershipSetRequest.getDefaultInstance(),
+                        request -> new ManagedCommands.Configure(request, 0))
+                .at("/v3/actd/membership/set"));
+        add(RpcMethod.of(
+                        "MemberDrain",
+                        MemberDrainRequest.getDefaultInstance(),
+                        request -> new ManagedCommands.Drain(request, 0))
+                .at("/v3/actd/member/drain"));
         add(
                 "TransferLeadership",
                 TransferLeadershipRequest.getDefaultInstance(),
                 ClusterChange.TransferLeadership::new);
-        add("QuotaSet", QuotaSetRequest.getDefaultInstance(), QuotaSet::new);
-        add("QuotaList", QuotaListRequest.getDefaultInstance(), QuotaList::new);
+        add(RpcMethod.of("QuotaSet", QuotaSetRequest.getDefaultInstance(), QuotaSet::new)
+                .at("/v3/actd/quota/set"));
+        add(RpcMethod.of("QuotaList", QuotaListRequest.getDefaultInstance(), QuotaList::new)
+                .at("/v3/actd/quota/list"));
         add("RevisionAt", RevisionAtRequest.getDefaultInstance(), RevisionAt::new);
         add("Changes", ChangesRequest.getDefaultInstance(), Changes::new);
         add(
@@ -216,26 +225,46 @@ public final class RpcMethods {
                 undo -> undo.getDryRun() ? new UndoPreview(undo) : new Undo(undo));
         add("Search", SearchRequest.getDefaultInstance(), Search::new);
         add("Decode", DecodeRequest.getDefaultInstance(), Decode::new);
-        add("LeaseList", LeaseListRequest.getDefaultInstance(), LeaseList::new);
+        add(RpcMethod.of("LeaseList", LeaseListRequest.getDefaultInstance(), LeaseList::new)
+                .at("/v3/actd/leases"));
         add("StatusAuthenticate", StatusAuthenticateRequest.getDefaultInstance(), StatusAuthenticate::new);
         add("Diagnose", DiagnoseRequest.getDefaultInstance(), Diagnose::new);
-        add("ClientActivity", ClientActivityRequest.getDefaultInstance(), ClientActivity::new);
-        add("ReadLog", ReadLogRequest.getDefaultInstance(), ReadLog::new);
-        add("ClusterStatus", ClusterStatusRequest.getDefaultInstance(), StatusReport.OfCluster::new);
+        add(RpcMethod.of("ClientActivity", ClientActivityRequest.getDefaultInstance(), ClientActivity::new)
+                .at("/v3/actd/clients"));
+        add(RpcMethod.of("ReadLog", ReadLogRequest.getDefaultInstance(), ReadLog::new)
+                .at("/v3/actd/log"));
+        add(RpcMethod.of("ClusterStatus", ClusterStatusRequest.getDefaultInstance(), StatusReport.OfCluster::new)
+                .at("/v3/actd/status"));
     }
+
+    /** The methods by their names, by the full names of their services. */
+    private final Map<String, Map<String, RpcMethod<?>>> services = new LinkedHashMap<>();
 
     private RpcMethods() {}
 
+    /** Returns the methods of the core together with those of the extensions. */
+    public static RpcMethods with(List<RpcMethod<?>> ofExtensions) {
+        var methods = new RpcMethods();
+        for (var method : Iterables.concat(CORE, ofExtensions)) {
+            var name = method.descriptor();
+            var service =
+                    methods.services.computeIfAbsent(name.getService().getFullName(), absent -> new LinkedHashMap<>());
+            if (service.put(name.getName(), method) != null)
+                throw new IllegalArgumentException(name.getFullName() + " is served twice");
+        }
+        return methods;
+    }
+
     /** Returns all methods, ordered by service. */
-    public static List<RpcMethod<?>> all() {
-        return SERVICES.values().stream()
+    public List<RpcMethod<?>> all() {
+        return services.values().stream()
                 .flatMap(service -> service.values().stream())
                 .toList();
     }
 
     /** Returns the methods of a service, such as {@code etcdserverpb.KV}, by name; empty if there is no such service. */
-    public static Map<String, RpcMethod<?>> of(String service) {
-        return Collections.unmodifiableMap(SERVICES.getOrDefault(service, Map.of()));
+    public Map<String, RpcMethod<?>> of(String service) {
+        return Collections.unmodifiableMap(services.getOrDefault(service, Map.of()));
     }
 
     private static Operation put(PutRequest request, Caller caller) {
@@ -252,17 +281,12 @@ public final class RpcMethods {
         return request.getAction() == AlarmRequest.AlarmAction.GET ? new AlarmList(request) : new AlarmChange(request);
     }
 
-    private static <Q extends Message> RpcMethod<Q> method(String name, Q prototype, Function<Q, Operation> operation) {
-        return RpcMethod.of(name, prototype, (request, caller) -> operation.apply(request));
-    }
-
     private static <Q extends Message> RpcMethod<Q> add(String name, Q prototype, Function<Q, Operation> operation) {
-        return add(method(name, prototype, operation));
+        return add(RpcMethod.of(name, prototype, operation));
     }
 
     private static <Q extends Message> RpcMethod<Q> add(RpcMethod<Q> method) {
-        SERVICES.computeIfAbsent(method.descriptor().getService().getFullName(), name -> new LinkedHashMap<>())
-                .put(method.descriptor().getName(), method);
+        CORE.add(method);
         return method;
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.actd.node.flag.FlagValues;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.PutMetadata;
@@ -20,7 +21,6 @@ import io.actd.raft.Payload;
 import io.actd.requests.Caller;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
-import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.alarm.AlarmList;
 import io.actd.statemachine.auth.AuthChecks;
@@ -47,7 +47,8 @@ import java.util.stream.Stream;
 public abstract class RequestFuzzTarget extends FuzzTarget {
     protected static final RequestLimits LIMITS = new RequestLimits(1 << 16, 128, 0);
 
-    private static final List<RpcMethod<?>> METHODS = RpcMethods.all();
+    private static final List<RpcMethod<?>> METHODS =
+            FlagValues.defaultMethods().all();
     private static final String END = "~~";
     private static final int MAX_REQUESTS = 8;
     private static final int WITH_TTL = 1;

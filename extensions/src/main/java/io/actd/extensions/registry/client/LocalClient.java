@@ -28,7 +28,12 @@ import org.apache.pekko.stream.javadsl.Source;
  * Sends requests to the member in this process, with the member's own authority and the limits of any client. They fail
  * with an {@link io.actd.requests.RpcException}. Thread-safe.
  */
-public record LocalClient(ActorSystem<?> system, RequestProcessor processor) {
+public record LocalClient(RequestProcessor processor) {
+    /** Returns the actor system of the member. */
+    public ActorSystem<?> system() {
+        return processor.system();
+    }
+
     /**
      * Reads a key from the local store, and blocks meanwhile. All fields are 0 or empty if it does not exist.
      *
@@ -72,7 +77,7 @@ public record LocalClient(ActorSystem<?> system, RequestProcessor processor) {
 
     /** Returns the executor for work that blocks or takes long. */
     public Executor executor() {
-        return system.dispatchers().lookup(DispatcherSelector.fromConfig("actd.registry-dispatcher"));
+        return system().dispatchers().lookup(DispatcherSelector.fromConfig("actd.registry-dispatcher"));
     }
 
     private CompletableFuture<RangeResponse> range(RangeRequest.Builder request) {

@@ -7,6 +7,10 @@ import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.StorageSettings;
+import io.actd.extensions.MemberSetup;
+import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.node.flag.FlagTable;
+import io.actd.node.flag.FlagValues;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.SplitBackend;
@@ -64,6 +68,8 @@ final class MemberInstance {
         REJOIN,
         FORCE_NEW_CLUSTER
     }
+
+    private static final FlagValues FLAGS = new FlagValues(FlagTable.load());
 
     private final Host host;
     private final Peers peers;
@@ -211,7 +217,11 @@ final class MemberInstance {
     void startAsClone() {
         process.submit("start", () -> {
             var dependencies = new MemberDependencies(
-                    environment, storage(), peers.network().sendOnly(process), MemberMetrics.NONE);
+                    environment,
+                    storage(),
+                    peers.network().sendOnly(process),
+                    MemberMetrics.NONE,
+                    setUpExtensions().forMember());
             SimulatedSystem.create(
                     process,
                     Member.create(configOf(readWal(), MemberConfig.Start.JOIN), dependencies, api -> {}, ready),
@@ -253,17 +263,20 @@ final class MemberInstance {
 
     void run(MemberConfig config) {
         var walListener = host.onMemberStart(config);
+        var extensions = setUpExtensions();
         var dependencies = new MemberDependencies(
                 environment,
                 storage(),
                 peers.network().of(process, host.addresses().listen()),
-                MemberMetrics.NONE);
+                MemberMetrics.NONE,
+                extensions.forMember());
         var guardian = Member.create(config, dependencies, this::onOpened, ready);
         var system = SimulatedSystem.create(process, guardian, walListener);
         actors = system;
         server = ready.thenCombine(
                 SimulatedSystem.materializer(system),
-                (api, streams) -> new SimulatedServer(process, streams, api, config.electionTimeout()));
+                (api, streams) ->
+                        new SimulatedServer(process, streams, api, config.electionTimeout(), extensions.forApi()));
         // Runs on the thread that completes the future; the Java API would use a thread of the common pool.
         system.whenTerminated()
                 .onComplete(
@@ -272,6 +285,10 @@ final class MemberInstance {
                             return done;
                         },
                         ExecutionContext.fromExecutor(Runnable::run));
+    }
+
+    private MemberSetup setUpExtensions() {
+        return FLAGS.setUpExtensions(new MetricRegistry(), environment);
     }
 
     private void onOpened(MemberApi api) {

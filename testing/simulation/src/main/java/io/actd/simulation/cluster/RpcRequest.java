@@ -1,9 +1,9 @@
 package io.actd.simulation.cluster;
 
 import com.google.protobuf.Message;
+import io.actd.node.flag.FlagValues;
 import io.actd.protocol.PutMetadata;
 import io.actd.requests.RpcMethod;
-import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.operation.AuthInfo;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +21,7 @@ public record RpcRequest(
         AuthInfo user,
         @Nullable String requestId,
         PutMetadata putMetadata) {
-    private static final Map<Class<?>, RpcMethod<?>> METHODS = RpcMethods.all().stream()
+    private static final Map<Class<?>, RpcMethod<?>> METHODS = FlagValues.defaultMethods().all().stream()
             .collect(Collectors.toMap(
                     method -> method.prototype().getClass(), method -> method, (first, later) -> first));
 

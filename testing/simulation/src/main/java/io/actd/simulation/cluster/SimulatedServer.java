@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.scheduler.Requester;
+import io.actd.grpc.config.ApiExtensions;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.requests.AuthConfig;
 import io.actd.requests.Caller;
@@ -45,7 +46,12 @@ public final class SimulatedServer {
     private final Materializer materializer;
     private final RequestProcessor processor;
 
-    SimulatedServer(VirtualProcess process, Materializer materializer, MemberApi member, Duration electionTimeout) {
+    SimulatedServer(
+            VirtualProcess process,
+            Materializer materializer,
+            MemberApi member,
+            Duration electionTimeout,
+            ApiExtensions extensions) {
         this.process = process;
         this.materializer = materializer;
         var settings = new RequestSettings(

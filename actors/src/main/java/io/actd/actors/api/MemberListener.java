@@ -1,0 +1,4 @@
+package io.actd.actors.api;
+
+/** Observes the events of a member's actors. */
+public interface MemberListener {}

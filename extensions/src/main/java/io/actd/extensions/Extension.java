@@ -1,0 +1,27 @@
+package io.actd.extensions;
+
+import io.actd.statemachine.StateExtension;
+import java.util.List;
+
+/**
+ * A feature that etcd does not have. An instance has no state, because it serves all members in the process.
+ *
+ * <p>An extension declares its flags in a resource named {@code flags.table} in its package. The file of that name in the module
+ * {@code node} explains the notation.
+ */
+public interface Extension {
+    /** Returns what the extension adds to the replicated state. It must not depend on flags, because all members must agree. */
+    default List<StateExtension> state() {
+        return List.of();
+    }
+
+    /**
+     * Checks the extension's flags before the process opens any file or port.
+     *
+     * @throws IllegalArgumentException with a message for the operator
+     */
+    default void validate(Flags flags) {}
+
+    /** Adds the extension's methods, listeners and tasks to a member that is about to start. It must not do any I/O. */
+    void setUp(MemberSetup setup);
+}

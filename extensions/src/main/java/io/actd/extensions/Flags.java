@@ -1,0 +1,32 @@
+package io.actd.extensions;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The values of a member's flags. Names have no leading dashes. Reading a flag that is not declared is a programming error. */
+public interface Flags {
+    /** Returns whether the core or an extension declares this flag. */
+    boolean isDeclared(String name);
+
+    /** Returns whether the flag was set explicitly, even to its default. */
+    boolean isSet(String name);
+
+    /** Returns the unparsed value, or the default. */
+    String text(String name);
+
+    /** Returns the value unless it is the empty string. */
+    Optional<String> optional(String name);
+
+    /** Returns the value of a {@code bool} flag. */
+    boolean bool(String name);
+
+    /** Returns the value of an {@code int} or {@code uint} flag. */
+    long number(String name);
+
+    /** Returns the value of a {@code duration} flag. It may be negative. */
+    Duration duration(String name);
+
+    /** Returns the comma-separated elements, trimmed. */
+    List<String> list(String name);
+}

@@ -1,0 +1,21 @@
+package io.actd.extensions;
+
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberConfig;
+import io.actd.requests.RequestProcessor;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * A member that has opened its store.
+ *
+ * @param restarted whether the data directory existed before this start
+ * @param caughtUp tells whether the member has joined its cluster and applied what was committed before its start
+ */
+public record OpenedMember(
+        ActorSystem<?> system,
+        MemberConfig config,
+        MemberApi api,
+        RequestProcessor processor,
+        boolean restarted,
+        BooleanSupplier caughtUp) {}

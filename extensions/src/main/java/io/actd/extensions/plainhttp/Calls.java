@@ -1,0 +1,91 @@
+package io.actd.extensions.plainhttp;
+
+import com.google.protobuf.Message;
+import io.actd.grpc.call.Exchanges;
+import io.actd.grpc.call.Metadata;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.AuthenticateRequest;
+import io.actd.protocol.api.AuthenticateResponse;
+import io.actd.requests.Caller;
+import io.actd.requests.RequestProcessor;
+import io.actd.requests.ResponseBody;
+import io.actd.requests.RpcException;
+import io.actd.requests.RpcMethod;
+import io.actd.requests.service.RpcMethods;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** Calls the services through the {@link io.actd.requests.RequestProcessor}. Stages and sources fail with {@link RpcException}. Thread-safe. */
+record Calls(RequestProcessor processor, Materializer materializer) {
+    /** Calls a unary method whose response has no key-values. Dependent stages may run on an actor's thread. */
+    <Q extends Message, R> CompletionStage<R> unary(RpcMethod<Q> method, Q request, Caller caller, Class<R> type) {
+        return processor.serve(method, request, caller, body -> {
+            body.close();
+            return type.cast(body.message());
+        });
+    }
+
+    /** Calls a streaming method with one request. Throws {@link RpcException} if the call is not admitted. */
+    <Q extends Message> Source<ResponseBody, NotUsed> stream(RpcMethod<Q> method, Q request, Caller caller) {
+        return processor.serve(method, Source.single(request), caller);
+    }
+
+    /** Starts a stream, and returns all of it once its first element has shown that the call succeeds. */
+    CompletionStage<Source<ByteString, NotUsed>> begin(Source<ByteString, NotUsed> source, HttpRequest request) {
+        return Exchanges.begin(source, request, materializer)
+                .thenApply(started -> Source.from(started.first()).concatLazy(started.second()));
+    }
+
+    /**
+     * Returns the metadata of a request with its auth token. A name and a password are exchanged for a token, or ignored if
+     * authentication is disabled, as etcd's clients do.
+     */
+    CompletionStage<Metadata> authenticate(PlainRequest request) {
+        var metadata = request.metadata();
+        var basic = request.credentials("Basic");
+        if (basic.isEmpty()) {
+            request.credentials("Bearer")
+                    .or(() -> request.header("authorization"))
+                    .ifPresent(token -> metadata.add("token", token));
+            return CompletableFuture.completedFuture(metadata);
+        }
+        var login = login(basic.get());
+        var caller = metadata.caller(request.http());
+        // The connection no longer accounts for a body that has arrived completely.
+        var body =
+                caller.memory(MemoryBudgets.Budget.REQUESTS, processor.memory()).reserve();
+        if (!body.tryResize(request.http().entity().getContentLengthOption().orElse(0)))
+            throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+        return unary(RpcMethods.AUTHENTICATE, login, caller, AuthenticateResponse.class)
+                .handle((response, failure) -> {
+                    body.close();
+                    if (failure == null) metadata.add("token", response.getToken());
+                    else if (!RpcException.of(failure).is(EtcdError.AUTH_NOT_ENABLED)) throw RpcException.of(failure);
+                    return metadata;
+                });
+    }
+
+    /** RFC 7617. */
+    private static AuthenticateRequest login(String credentials) {
+        String text;
+        try {
+            text = new String(Base64.getDecoder().decode(credentials), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            text = "";
+        }
+        int colon = text.indexOf(':');
+        if (colon < 0) throw PlainRequest.invalid("Basic credentials must be NAME:PASSWORD in base64");
+        return AuthenticateRequest.newBuilder()
+                .setName(text.substring(0, colon))
+                .setPassword(text.substring(colon + 1))
+                .build();
+    }
+}

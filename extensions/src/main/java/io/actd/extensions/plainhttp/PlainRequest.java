@@ -1,0 +1,144 @@
+package io.actd.extensions.plainhttp;
+
+import com.google.common.base.Splitter;
+import com.google.protobuf.ByteString;
+import io.actd.grpc.call.Metadata;
+import io.actd.grpc.http.RequestTarget;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.RpcException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+
+/** The key, the query parameters and the headers of a request. All methods throw {@link RpcException} for malformed input. */
+final class PlainRequest {
+    static final String PATH = "/v1/kv/";
+
+    /** The lowest key. As the end of a range it means that there is no end. */
+    static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
+
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
+    private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
+
+    private final HttpRequest http;
+    private final ByteString key;
+    private final Map<String, ByteString> parameters = new LinkedHashMap<>();
+
+    PlainRequest(HttpRequest http) {
+        this.http = http;
+        var target = RequestTarget.raw(http).substring(PATH.length()).split("\\?", 2);
+        this.key = PercentEncoding.decode(target[0]);
+        if (target.length == 1) return;
+        for (var parameter : Splitter.on('&').omitEmptyStrings().split(target[1].replace('+', ' '))) {
+            var parts = parameter.split("=", 2);
+            if (parameters.put(parts[0], PercentEncoding.decode(parts.length == 1 ? "" : parts[1])) != null)
+                throw invalid("parameter " + parts[0] + " is repeated");
+        }
+    }
+
+    static RpcException invalid(String text) {
+        return new RpcException(new GrpcStatus(GrpcStatus.INVALID_ARGUMENT, "actd: " + text));
+    }
+
+    HttpRequest http() {
+        return http;
+    }
+
+    /** The key, or the prefix if the request {@link #isPrefix is for one}. May be empty. */
+    ByteString key() {
+        return key;
+    }
+
+    boolean isPrefix() {
+        return flag("recurse") || flag("keys");
+    }
+
+    /** The {@code key} of the requested range. */
+    ByteString rangeStart() {
+        return key.isEmpty() && isPrefix() ? ZERO : key;
+    }
+
+    /** The {@code range_end} of the requested range. */
+    ByteString rangeEnd() {
+        return isPrefix() ? KeyRange.ofPrefix(key).end() : ByteString.EMPTY;
+    }
+
+    /** Rejects all other parameters, so that a misspelt condition does not make a write unconditional. */
+    void allowOnly(String... names) {
+        var allowed = List.of(names);
+        for (var name : parameters.keySet()) {
+            if (!allowed.contains(name))
+                throw invalid("unknown parameter " + name + "; this request accepts " + String.join(", ", allowed));
+        }
+    }
+
+    boolean has(String name) {
+        return parameters.containsKey(name);
+    }
+
+    /** Empty if the parameter is absent. */
+    ByteString bytes(String name) {
+        return parameters.getOrDefault(name, ByteString.EMPTY);
+    }
+
+    boolean flag(String name) {
+        return has(name)
+                && switch (bytes(name).toStringUtf8()) {
+                    case "", "true" -> true;
+                    case "false" -> false;
+                    default -> throw invalid(name + " must be true, false or without a value");
+                };
+    }
+
+    /** 0 if the parameter is absent. */
+    long number(String name) {
+        return has(name) ? number(name, bytes(name).toStringUtf8()) : 0;
+    }
+
+    static long number(String name, String text) {
+        if (!NUMBER.matcher(text).matches()) throw invalid(name + " must be a number, 0 or greater");
+        return Long.parseLong(text);
+    }
+
+    Optional<Duration> duration(String name) {
+        if (!has(name)) return Optional.empty();
+        var parts = DURATION.matcher(bytes(name).toStringUtf8());
+        if (!parts.matches()) throw invalid(name + " must be a duration such as 500ms, 30s or 5m");
+        var unit =
+                switch (parts.group(2)) {
+                    case "ms" -> ChronoUnit.MILLIS;
+                    case "s" -> ChronoUnit.SECONDS;
+                    case "m" -> ChronoUnit.MINUTES;
+                    default -> ChronoUnit.HOURS;
+                };
+        return Optional.of(Duration.of(Long.parseLong(parts.group(1)), unit));
+    }
+
+    Optional<String> header(String name) {
+        return http.getHeader(name).map(HttpHeader::value);
+    }
+
+    /** The credentials in the Authorization header, if it has this scheme. */
+    Optional<String> credentials(String scheme) {
+        return header("authorization")
+                .filter(value -> value.regionMatches(true, 0, scheme + " ", 0, scheme.length() + 1))
+                .map(value -> value.substring(scheme.length()).strip());
+    }
+
+    /** The metadata for a call on behalf of this request, without credentials. */
+    Metadata metadata() {
+        var metadata = new Metadata();
+        // As on the JSON gateway, a certificate does not name the user: it may be a proxy's, or a browser may send it
+        // unasked.
+        metadata.add("grpcgateway-accept", "");
+        header("traceparent").ifPresent(value -> metadata.add("traceparent", value));
+        return metadata;
+    }
+}

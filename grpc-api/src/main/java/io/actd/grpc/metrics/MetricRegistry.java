@@ -1,0 +1,170 @@
+package io.actd.grpc.metrics;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.primitives.Doubles;
+import io.actd.grpc.metrics.ApiMetrics.Format;
+import io.prometheus.metrics.config.EscapingScheme;
+import io.prometheus.metrics.core.datapoints.CounterDataPoint;
+import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
+import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
+import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
+import io.prometheus.metrics.core.metrics.Gauge;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
+import io.prometheus.metrics.expositionformats.PrometheusProtobufWriter;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
+import io.prometheus.metrics.model.registry.Collector;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.UnknownSnapshot;
+import io.prometheus.metrics.model.snapshots.UnknownSnapshot.UnknownDataPointSnapshot;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import java.util.regex.Pattern;
+
+/** The Prometheus registry of one member. Metrics without labels are exported from the start, others once they have a series. */
+public final class MetricRegistry {
+    private static final Counter DISCARDED_COUNTER =
+            Counter.builder().name("discarded").withoutExemplars().build();
+    private static final Gauge DISCARDED_GAUGE =
+            Gauge.builder().name("discarded").withoutExemplars().build();
+    private static final Histogram DISCARDED_HISTOGRAM = Histogram.builder()
+            .name("discarded")
+            .classicOnly()
+            .withoutExemplars()
+            .build();
+
+    /** The {@code .0} of a sample or a bucket bound that is an integer. */
+    private static final Pattern ZERO_FRACTION = Pattern.compile("(?md)\\.0(?:$|(?=\"})(?<=le=\"\\d{1,7}\\.0))");
+
+    private final PrometheusRegistry registry = new PrometheusRegistry();
+
+    public CounterDataPoint counter(String name, String help) {
+        return counters(name, help).with();
+    }
+
+    public MetricFamily<CounterDataPoint> counters(String name, String help, String... labels) {
+        var counter = Counter.builder()
+                .name(name)
+                .help(help)
+                .labelNames(labels)
+                .withoutExemplars()
+                .build();
+        registry.register(name.endsWith("_total") ? counter : untyped(name, help, counter));
+        return new MetricFamily<>(counter, DISCARDED_COUNTER);
+    }
+
+    /** The library appends {@code _total} to the name of a counter. Some of etcd's counters lack it, and keep their names this way. */
+    private static Collector untyped(String name, String help, Counter counter) {
+        return () -> {
+            var snapshot = UnknownSnapshot.builder().name(name).help(help);
+            for (var point : counter.collect().getDataPoints()) {
+                snapshot.dataPoint(UnknownDataPointSnapshot.builder()
+                        .labels(point.getLabels())
+                        .value(point.getValue())
+                        .build());
+            }
+            return snapshot.build();
+        };
+    }
+
+    /** A counter that is read at each scrape; its name ends with {@code _total}. */
+    public void counter(String name, String help, DoubleSupplier source) {
+        counters(name, help, List.of(), series -> series.call(source.getAsDouble()));
+    }
+
+    public void counters(String name, String help, List<String> labels, Consumer<CounterWithCallback.Callback> source) {
+        CounterWithCallback.builder()
+                .name(name)
+                .help(help)
+                .labelNames(labels.toArray(String[]::new))
+                .callback(source)
+                .register(registry);
+    }
+
+    public GaugeDataPoint gauge(String name, String help) {
+        return gauges(name, help).with();
+    }
+
+    public MetricFamily<GaugeDataPoint> gauges(String name, String help, String... labels) {
+        var gauge = Gauge.builder()
+                .name(name)
+                .help(help)
+                .labelNames(labels)
+                .withoutExemplars()
+                .register(registry);
+        return new MetricFamily<>(gauge, DISCARDED_GAUGE);
+    }
+
+    /** A gauge that is read at each scrape; the source may be slow, but must not fail. */
+    public void gauge(String name, String help, DoubleSupplier source) {
+        gauges(name, help, List.of(), series -> series.call(source.getAsDouble()));
+    }
+
+    public void gauges(String name, String help, List<String> labels, Consumer<GaugeWithCallback.Callback> source) {
+        GaugeWithCallback.builder()
+                .name(name)
+                .help(help)
+                .labelNames(labels.toArray(String[]::new))
+                .callback(source)
+                .register(registry);
+    }
+
+    /** A gauge that is always 1, and carries its information in a label. */
+    public void info(String name, String help, String label, String value) {
+        gauges(name, help, label).with(value).set(1);
+    }
+
+    public DistributionDataPoint histogram(String name, String help, HistogramBuckets buckets) {
+        return histograms(name, help, buckets).with();
+    }
+
+    public MetricFamily<DistributionDataPoint> histograms(
+            String name, String help, HistogramBuckets buckets, String... labels) {
+        var histogram = Histogram.builder()
+                .name(name)
+                .help(help)
+                .labelNames(labels)
+                .classicOnly()
+                .classicUpperBounds(Doubles.toArray(buckets.bounds()))
+                .withoutExemplars()
+                .register(registry);
+        return new MetricFamily<>(histogram, DISCARDED_HISTOGRAM);
+    }
+
+    /** Adds the {@code process_} metrics of the Prometheus client. */
+    public void registerProcessMetrics() {
+        ProcessMetrics.builder().register(registry);
+    }
+
+    public byte[] scrape(Format format) {
+        return switch (format) {
+            case TEXT ->
+                asEtcd(new String(encode(PrometheusTextFormatWriter.create()), UTF_8))
+                        .getBytes(UTF_8);
+            case PROTOBUF -> encode(new PrometheusProtobufWriter());
+        };
+    }
+
+    /** Scripts match lines such as {@code etcd_server_is_leader 1}, and some collectors drop untyped metrics. */
+    private static String asEtcd(String text) {
+        return ZERO_FRACTION.matcher(text).replaceAll("").replace(" untyped\n", " counter\n");
+    }
+
+    private byte[] encode(ExpositionFormatWriter writer) {
+        var out = new ByteArrayOutputStream();
+        try {
+            writer.write(out, registry.scrape(), EscapingScheme.UNDERSCORE_ESCAPING);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return out.toByteArray();
+    }
+}

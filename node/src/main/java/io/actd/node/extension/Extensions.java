@@ -1,0 +1,27 @@
+package io.actd.node.extension;
+
+import io.actd.extensions.Extension;
+import io.actd.extensions.console.ConsoleExtension;
+import io.actd.extensions.plainhttp.PlainHttpExtension;
+import io.actd.extensions.registry.RegistryExtension;
+import io.actd.statemachine.StateExtension;
+import java.util.List;
+
+/** The features that actd has beyond etcd. To remove one, delete its line here and its package. */
+public final class Extensions {
+    /** The extensions, in the order in which their listeners and apply steps run. */
+    public static final List<Extension> ALL = List.of(
+            // These have replicated state.
+
+            // These observe the member and its calls.
+
+            // These only serve clients.
+            new RegistryExtension(), new PlainHttpExtension(), new ConsoleExtension());
+
+    private Extensions() {}
+
+    /** Returns what all extensions add to the replicated state, for the tools that open a store without a member. */
+    public static List<StateExtension> state() {
+        return ALL.stream().flatMap(extension -> extension.state().stream()).toList();
+    }
+}

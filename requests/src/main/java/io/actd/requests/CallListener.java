@@ -1,0 +1,4 @@
+package io.actd.requests;
+
+/** Observes the calls of clients. */
+public interface CallListener {}
