@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.actors.scheduler.Client;
 import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
@@ -27,6 +26,7 @@ import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.requests.Caller;
+import io.actd.requests.scheduler.Client;
 import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.operation.Operation.Priority;
 import io.grpc.CallOptions;

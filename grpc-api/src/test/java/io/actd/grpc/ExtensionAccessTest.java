@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.actors.scheduler.Flow;
-import io.actd.actors.scheduler.Requester;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthGrpc;
@@ -40,6 +38,8 @@ import io.actd.protocol.extension.StatusAuthenticateRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import io.actd.raft.Payload;
 import io.actd.requests.Caller;
+import io.actd.requests.scheduler.Flow;
+import io.actd.requests.scheduler.Requester;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.operation.Operation;
 import io.grpc.CallOptions;

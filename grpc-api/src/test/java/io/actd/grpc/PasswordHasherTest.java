@@ -2,10 +2,10 @@ package io.actd.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.actors.scheduler.Client;
-import io.actd.actors.scheduler.Flow;
-import io.actd.actors.scheduler.Requester;
 import io.actd.grpc.auth.PasswordHasher;
+import io.actd.requests.scheduler.Client;
+import io.actd.requests.scheduler.Flow;
+import io.actd.requests.scheduler.Requester;
 import io.actd.statemachine.operation.Operation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,6 +1,6 @@
 package io.actd.requests;
 
-import io.actd.actors.scheduler.Requester;
+import io.actd.requests.scheduler.Requester;
 import java.util.concurrent.CompletionStage;
 
 /** The slow and random parts of a login. A stage fails if the turn of its requester does not come in time. Thread-safe. */

@@ -6,8 +6,6 @@ import static io.actd.requests.Stages.after;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.scheduler.Client;
-import io.actd.actors.scheduler.Scheduler;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.EtcdError;
@@ -15,6 +13,8 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.requests.activity.RecentActivity;
+import io.actd.requests.scheduler.Client;
+import io.actd.requests.scheduler.Scheduler;
 import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
@@ -468,7 +468,7 @@ public final class RequestProcessor {
     }
 
     /** Records a request that has ended in the transport, because it was rejected for lack of memory or its client has gone. */
-    public void recordUnserved(io.actd.actors.scheduler.Flow flow, long queuedNanos, boolean rejected) {
+    public void recordUnserved(io.actd.requests.scheduler.Flow flow, long queuedNanos, boolean rejected) {
         var client = activity.of(flow.client(), activity.nanoTime());
         client.addRequest(0);
         client.addResponse(0, queuedNanos, 0);

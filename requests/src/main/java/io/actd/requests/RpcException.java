@@ -1,10 +1,10 @@
 package io.actd.requests;
 
-import io.actd.actors.scheduler.OverloadException;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
+import io.actd.requests.scheduler.OverloadException;
 import java.io.Serial;
 import java.time.Duration;
 import java.util.Objects;

@@ -13,6 +13,7 @@ import io.actd.actors.lease.LessorSettings;
 import io.actd.actors.maintenance.AutoCompactor;
 import io.actd.actors.maintenance.SpaceMonitor;
 import io.actd.actors.managed.MembershipManager;
+import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.membership.AttributePublisher;
@@ -25,7 +26,6 @@ import io.actd.actors.peer.Reachability;
 import io.actd.actors.recovery.MemberFiles;
 import io.actd.actors.role.RaftNode;
 import io.actd.actors.role.RaftNodeDependencies;
-import io.actd.actors.scheduler.Scheduler;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSettings;
 import io.actd.actors.snapshot.SnapshotSource;
@@ -105,7 +105,7 @@ final class MemberActors {
                 Supervision.restartOnFailure(
                         WatchHub.create(facade, watchSettings(), metrics), environment.failpoints()),
                 "watch-hub",
-                Scheduler.clientDispatcher());
+                MemberApi.CLIENT_DISPATCHER);
         this.lessor = spawnRestarting(
                 Lessor.create(facade, facade, lessorSettings(), environment.clock(), metrics), "lessor");
         this.forwarder = spawnRestarting(

@@ -1,8 +1,6 @@
 package io.actd.actors.lease;
 
-import io.actd.actors.scheduler.Client;
-import io.actd.actors.scheduler.FairQueue;
-import io.actd.actors.scheduler.Flow;
+import io.actd.actors.queue.FairQueue;
 import io.actd.statemachine.lease.LeaseView.LeaseInfo;
 import io.actd.statemachine.operation.Operation.Priority;
 import java.util.ArrayList;
@@ -155,10 +153,11 @@ final class LeaseExpiryQueue {
     }
 
     /** TTLs within a factor of two share a flow, which bounds the flows of a client. */
-    private static Flow flowOf(TrackedLease lease) {
-        return new Flow(
-                Priority.LEASE, new Client(Client.Kind.USER, lease.clientHash), Long.highestOneBit(lease.ttlSeconds));
+    private static ExpiryFlow flowOf(TrackedLease lease) {
+        return new ExpiryFlow(Priority.LEASE, lease.clientHash, Long.highestOneBit(lease.ttlSeconds));
     }
+
+    private record ExpiryFlow(Priority priority, Object client, Object connection) implements FairQueue.Flow {}
 
     /** Returns about how many expired leases the last {@link #pollExpired} has left. */
     int backlog() {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public interface MemberApi extends ProposalApi, ReadApi {
+    /** The dispatcher for streams and watches, thousands of which must not delay leases or unary calls. */
+    DispatcherSelector CLIENT_DISPATCHER = DispatcherSelector.fromConfig("actd.client-dispatcher");
+
     /** Returns the number of local commands and membership changes that are waiting to be applied. */
     int pendingProposals();
 

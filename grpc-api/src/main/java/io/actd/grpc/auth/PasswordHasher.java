@@ -1,9 +1,9 @@
 package io.actd.grpc.auth;
 
-import io.actd.actors.scheduler.FairPool;
-import io.actd.actors.scheduler.Requester;
 import io.actd.persistence.environment.Clock;
 import io.actd.requests.Passwords;
+import io.actd.requests.scheduler.FairPool;
+import io.actd.requests.scheduler.Requester;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletionStage;

@@ -1,11 +1,11 @@
 package io.actd.grpc.transport;
 
 import com.google.common.primitives.Longs;
-import io.actd.actors.scheduler.Flow;
-import io.actd.actors.scheduler.Requester;
 import io.actd.grpc.call.Metadata;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.requests.RpcException;
+import io.actd.requests.scheduler.Flow;
+import io.actd.requests.scheduler.Requester;
 import io.actd.statemachine.operation.Operation.Priority;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

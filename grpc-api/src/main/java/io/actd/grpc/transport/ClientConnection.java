@@ -1,9 +1,9 @@
 package io.actd.grpc.transport;
 
-import io.actd.actors.scheduler.Client;
 import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.Limit;
+import io.actd.requests.scheduler.Client;
 import io.actd.statemachine.operation.Operation;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

@@ -1,12 +1,12 @@
 package io.actd.grpc.transport;
 
-import io.actd.actors.scheduler.FairPool;
-import io.actd.actors.scheduler.Scheduler;
+import io.actd.actors.member.MemberApi;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.limit.ClientLimits;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.Limit;
+import io.actd.requests.scheduler.FairPool;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -144,7 +144,7 @@ public final class ClientPort {
                 config.connections(),
                 memory.of(MemoryBudgets.Budget.CONNECTIONS).limitBytes());
         this.classifier = classifier;
-        this.decoder = system.dispatchers().lookup(Scheduler.clientDispatcher());
+        this.decoder = system.dispatchers().lookup(MemberApi.CLIENT_DISPATCHER);
         this.connectionLimit = new ConnectionLimit(settings.maxConnections);
         for (var loop : loops)
             queues.put(

@@ -1,6 +1,6 @@
 package io.actd.grpc.transport;
 
-import io.actd.actors.scheduler.Client;
+import io.actd.requests.scheduler.Client;
 import io.netty.channel.Channel;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,11 +1,11 @@
 package io.actd.grpc.transport;
 
 import com.typesafe.config.Config;
-import io.actd.actors.scheduler.FairQueue;
-import io.actd.actors.scheduler.Flow;
-import io.actd.actors.scheduler.MemoryQueue;
+import io.actd.actors.queue.FairQueue;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.requests.scheduler.Flow;
+import io.actd.requests.scheduler.MemoryQueue;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.actd.grpc.transport;
 
-import io.actd.actors.scheduler.Flow;
-import io.actd.actors.scheduler.Requester;
+import io.actd.requests.scheduler.Flow;
+import io.actd.requests.scheduler.Requester;
 import io.actd.statemachine.operation.Operation;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;

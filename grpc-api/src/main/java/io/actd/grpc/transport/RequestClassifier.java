@@ -1,13 +1,13 @@
 package io.actd.grpc.transport;
 
 import com.google.protobuf.Message;
-import io.actd.actors.scheduler.Client;
-import io.actd.actors.scheduler.Flow;
 import io.actd.grpc.call.Metadata;
 import io.actd.grpc.rpc.FrameValidator;
 import io.actd.requests.Caller;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RpcMethod;
+import io.actd.requests.scheduler.Client;
+import io.actd.requests.scheduler.Flow;
 import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.operation.Operation.Priority;
 import java.util.HashMap;

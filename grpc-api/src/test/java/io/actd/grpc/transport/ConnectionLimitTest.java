@@ -3,7 +3,7 @@ package io.actd.grpc.transport;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
-import io.actd.actors.scheduler.Client;
+import io.actd.requests.scheduler.Client;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
-import io.actd.actors.scheduler.Client;
-import io.actd.actors.scheduler.Flow;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.requests.scheduler.Client;
+import io.actd.requests.scheduler.Flow;
 import io.actd.statemachine.operation.Operation;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.actd.requests.activity;
 
-import io.actd.actors.scheduler.Client;
+import io.actd.requests.scheduler.Client;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.actd.requests.activity;
 
-import io.actd.actors.scheduler.Client;
 import io.actd.protocol.extension.ClientActivityResponse;
 import io.actd.protocol.extension.SlowRequest;
+import io.actd.requests.scheduler.Client;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

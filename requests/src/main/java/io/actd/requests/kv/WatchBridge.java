@@ -1,6 +1,5 @@
 package io.actd.requests.kv;
 
-import io.actd.actors.scheduler.Client;
 import io.actd.actors.watch.DeferredWatchResponse;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchResponseSink;
@@ -17,6 +16,7 @@ import io.actd.requests.Limit;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.RoleLimits;
 import io.actd.requests.RpcException;
+import io.actd.requests.scheduler.Client;
 import io.actd.statemachine.operation.Operation;
 import java.util.ArrayDeque;
 import java.util.EnumSet;

@@ -3,9 +3,9 @@ package io.actd.requests.activity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.actors.scheduler.Client;
 import io.actd.protocol.extension.ClientLoad;
 import io.actd.protocol.extension.SlowRequest;
+import io.actd.requests.scheduler.Client;
 import java.util.List;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;

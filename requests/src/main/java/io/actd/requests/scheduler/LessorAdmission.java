@@ -1,4 +1,4 @@
-package io.actd.actors.scheduler;
+package io.actd.requests.scheduler;
 
 import io.actd.persistence.environment.Clock;
 import io.actd.statemachine.operation.Operation;

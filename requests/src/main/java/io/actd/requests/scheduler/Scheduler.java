@@ -1,6 +1,7 @@
-package io.actd.actors.scheduler;
+package io.actd.requests.scheduler;
 
 import io.actd.actors.api.ReadApi;
+import io.actd.actors.member.MemberApi;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.statemachine.operation.Operation;
 import java.util.EnumMap;
@@ -29,7 +30,7 @@ public final class Scheduler {
         int cpus = Math.min(configured > 0 ? configured : Runtime.getRuntime().availableProcessors(), 8);
         var records = system.dispatchers().lookup(DispatcherSelector.fromConfig("actd.records-dispatcher"));
         var lists = system.dispatchers().lookup(DispatcherSelector.fromConfig("actd.lists-dispatcher"));
-        var clients = system.dispatchers().lookup(clientDispatcher());
+        var clients = system.dispatchers().lookup(MemberApi.CLIENT_DISPATCHER);
         lessor = new LessorAdmission(system.executionContext(), clock);
         log = new LogAdmission(member, system.executionContext(), clock);
         replies = new MemoryQueue(
@@ -43,11 +44,6 @@ public final class Scheduler {
         pools.put(Operation.Work.CHUNK, new FairPool(cpus, lists, clock));
         pools.put(Operation.Work.PAGE, new FairPool(Math.max(1, cpus / 2), member.blockingExecutor(), clock));
         pools.put(Operation.Work.SCAN, new FairPool(1, member.blockingExecutor(), clock));
-    }
-
-    /** Returns the dispatcher for streams and watches, thousands of which must not delay leases or unary calls. */
-    public static DispatcherSelector clientDispatcher() {
-        return DispatcherSelector.fromConfig("actd.client-dispatcher");
     }
 
     public LessorAdmission lessor() {

@@ -1,4 +1,4 @@
-package io.actd.actors.scheduler;
+package io.actd.requests.scheduler;
 
 import com.google.common.base.Ascii;
 import com.google.common.net.InetAddresses;

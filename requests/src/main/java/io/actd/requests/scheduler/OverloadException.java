@@ -1,4 +1,4 @@
-package io.actd.actors.scheduler;
+package io.actd.requests.scheduler;
 
 import java.io.Serial;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.actd.actors.scheduler;
+package io.actd.requests.scheduler;
 
 import static org.junit.jupiter.api.Assertions.*;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -30,7 +30,7 @@ class FairSemaphoreTest {
 
             @Override
             public Flow flow() {
-                return FairQueueTest.flow(user, 0);
+                return new Flow(Operation.Priority.NORMAL, new Client(Client.Kind.USER, user), 0);
             }
 
             @Override

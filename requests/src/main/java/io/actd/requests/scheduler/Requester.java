@@ -1,4 +1,4 @@
-package io.actd.actors.scheduler;
+package io.actd.requests.scheduler;
 
 /** The call on whose behalf a task waits. The methods are called only if it has to wait, on any thread, and must be quick. */
 public interface Requester {

@@ -1,4 +1,4 @@
-package io.actd.actors.scheduler;
+package io.actd.actors.queue;
 
 import static org.junit.jupiter.api.Assertions.*;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,8 +14,10 @@ import org.junit.jupiter.api.Test;
 class FairQueueTest {
     private final FairQueue<String> queue = new FairQueue<>();
 
-    static Flow flow(String user, int connection) {
-        return new Flow(Priority.NORMAL, new Client(Client.Kind.USER, user), connection);
+    private record Flow(Priority priority, Object client, Object connection) implements FairQueue.Flow {}
+
+    private static Flow flow(String user, int connection) {
+        return new Flow(Priority.NORMAL, user, connection);
     }
 
     private void add(Flow flow, int count, long cost, String name) {
@@ -53,8 +55,8 @@ class FairQueueTest {
     @Test
     void manyClientsOfOneClass_leaveTheOtherClassesTheirShares() {
         for (int i = 0; i < 1000; i++) add(flow("a" + i, 0), 1, 4, "normal");
-        add(new Flow(Priority.ADMIN, Client.MEMBER, 0), 1000, 4, "admin");
-        add(new Flow(Priority.BULK, Client.MEMBER, 0), 1000, 4, "bulk");
+        add(new Flow(Priority.ADMIN, "member", 0), 1000, 4, "admin");
+        add(new Flow(Priority.BULK, "member", 0), 1000, 4, "bulk");
         assertEquals(40, served("admin", 90));
         assertEquals(10, served("bulk", 90));
     }
@@ -94,8 +96,7 @@ class FairQueueTest {
         var random = new Random(1);
         var numbers = new FairQueue<Integer>();
         var model = new TreeSet<Integer>();
-        IntFunction<Flow> flowOf =
-                n -> new Flow(Priority.values()[n % 5], flow("u" + n % 3, 0).client(), n % 4);
+        IntFunction<Flow> flowOf = n -> new Flow(Priority.values()[n % 5], "u" + n % 3, n % 4);
         for (int n = 0; n < 20_000; n++) {
             int choice = random.nextInt(100);
             if (choice < 45) {

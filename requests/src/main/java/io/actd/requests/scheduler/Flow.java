@@ -1,5 +1,6 @@
-package io.actd.actors.scheduler;
+package io.actd.requests.scheduler;
 
+import io.actd.actors.queue.FairQueue;
 import io.actd.statemachine.operation.Operation;
 
 /**
@@ -7,4 +8,4 @@ import io.actd.statemachine.operation.Operation;
  *
  * @param connection equal for all requests on the same connection
  */
-public record Flow(Operation.Priority priority, Client client, Object connection) {}
+public record Flow(Operation.Priority priority, Client client, Object connection) implements FairQueue.Flow {}

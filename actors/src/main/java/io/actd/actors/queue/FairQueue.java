@@ -1,4 +1,4 @@
-package io.actd.actors.scheduler;
+package io.actd.actors.queue;
 
 import com.google.common.collect.Collections2;
 import io.actd.statemachine.operation.Operation;
@@ -28,6 +28,15 @@ public final class FairQueue<T> {
 
     /** Bounds the memory for connections that have come and gone while their parent always had items. */
     private static final int MAX_IDLE_CHILDREN = 1024;
+
+    /** Names the items that are served in the order of their arrival. Clients and connections are compared with {@code equals}. */
+    public interface Flow {
+        Operation.Priority priority();
+
+        Object client();
+
+        Object connection();
+    }
 
     private record Item<T>(T value, long cost) {}
 

@@ -1,8 +1,9 @@
-package io.actd.actors.scheduler;
+package io.actd.requests.scheduler;
 
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
+import io.actd.actors.queue.FairQueue;
 import io.actd.persistence.environment.Clock;
 import io.actd.statemachine.operation.Operation;
 import java.time.Duration;

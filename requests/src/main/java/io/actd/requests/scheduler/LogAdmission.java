@@ -1,4 +1,4 @@
-package io.actd.actors.scheduler;
+package io.actd.requests.scheduler;
 
 import io.actd.actors.api.ReadApi;
 import io.actd.persistence.environment.Clock;
