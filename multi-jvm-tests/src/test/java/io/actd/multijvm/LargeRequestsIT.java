@@ -43,10 +43,10 @@ class LargeRequestsIT {
     void largeRequestsOnSmallHeaps_noMemberCrashesAndAllRestart() {
         var cluster = Members.start(servers, Map.of("ACTD_JAVA_OPTS", HEAP), 3);
         for (int round = 0; round < Integer.getInteger("faults.scale", 1); round++) {
+            fillWhileAFollowerIsDown(cluster);
             try (var client =
                     EtcdClient.connect(cluster.member(random.nextInt(3)).endpoint(), TIMEOUT)) {
                 var requests = new LargeRequests(client, random);
-                requests.fillValues();
                 var kinds = new ArrayList<>(requests.kinds().keySet());
                 Collections.shuffle(kinds, random);
                 sendFromThreeClients(cluster, new ConcurrentLinkedQueue<>(kinds));
@@ -73,6 +73,16 @@ class LargeRequestsIT {
             cluster.awaitEqualHashes();
             assertAllAlive(cluster, "the restart");
         }
+    }
+
+    /** The follower misses more than its heap, and must catch up. */
+    private void fillWhileAFollowerIsDown(Members cluster) {
+        var lagging = cluster.follower();
+        lagging.kill9();
+        try (var client = EtcdClient.connect(cluster.leader().endpoint(), TIMEOUT)) {
+            new LargeRequests(client, random).fillValues();
+        }
+        lagging.restart();
     }
 
     private void sendFromThreeClients(Members cluster, Queue<String> kinds) {
