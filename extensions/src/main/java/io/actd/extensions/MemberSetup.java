@@ -1,5 +1,7 @@
 package io.actd.extensions;
 
+import com.google.protobuf.Message;
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.member.MemberExtensions;
 import io.actd.grpc.config.ApiExtensions;
@@ -17,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -94,6 +97,15 @@ public final class MemberSetup {
     /** Observes the events of the member's actors. */
     public void addMemberListener(MemberListener listener) {
         memberListeners.add(listener);
+    }
+
+    /**
+     * Returns a function that delivers a message to the member listeners of all extensions, as a {@link MemberEvent.FromExtension}. Use
+     * the function only after the setup has ended.
+     */
+    public Consumer<Message> eventPublisher() {
+        var all = MemberListener.all(memberListeners);
+        return message -> all.onEvent(new MemberEvent.FromExtension(message));
     }
 
     /** Runs a task when the member has opened its store. The member may have no leader yet, and its store may lag. */

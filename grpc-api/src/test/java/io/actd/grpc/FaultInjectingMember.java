@@ -6,7 +6,7 @@ import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.SpaceShortage;
-import io.actd.actors.history.ElectionRecorder;
+import io.actd.actors.api.TransferReason;
 import io.actd.actors.history.EventRecorder;
 import io.actd.actors.history.ReportExchange;
 import io.actd.actors.member.ExitReason;
@@ -129,7 +129,7 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public void transferLeadership(long to, ElectionRecorder.Transfer reason, ResponseCallback callback) {
+    public void transferLeadership(long to, TransferReason reason, ResponseCallback callback) {
         member.transferLeadership(to, reason, callback);
     }
 

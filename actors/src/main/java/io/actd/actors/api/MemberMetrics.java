@@ -1,12 +1,15 @@
 package io.actd.actors.api;
 
 import io.actd.persistence.wal.WalMetrics;
-import io.actd.protocol.extension.MembershipEvent;
 
 /** Receives a member's measurements; durations are in nanoseconds. Implementations must be thread-safe and cheap. */
-public interface MemberMetrics extends WalMetrics {
+public interface MemberMetrics extends WalMetrics, MemberListener {
     /** Ignores every measurement. */
     MemberMetrics NONE = new MemberMetrics() {};
+
+    /** Counts an event. The methods below exist only for the measurements that are not events. */
+    @Override
+    default void onEvent(MemberEvent event) {}
 
     default void backendCommit(long nanos) {}
 
@@ -32,8 +35,6 @@ public interface MemberMetrics extends WalMetrics {
     default void committed(long index) {}
 
     default void proposalFailed() {}
-
-    default void leaderChanged() {}
 
     default void slowReadIndex() {}
 
@@ -77,9 +78,6 @@ public interface MemberMetrics extends WalMetrics {
      * @param reason text of the error that the client received
      */
     default void learnerNotPromoted(String reason) {}
-
-    /** Records that this member has applied a change of managed membership. */
-    default void membershipChanged(MembershipEvent event) {}
 
     /** Returns the metrics for snapshot transfers between members. */
     default SnapshotMetrics snapshots() {

@@ -1,6 +1,6 @@
 package io.actd.actors.corruption;
 
-import io.actd.actors.history.ElectionRecorder;
+import io.actd.actors.api.TransferReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerMessage.SnapshotRequest;
 import io.actd.actors.snapshot.SnapshotReceiver;
@@ -83,8 +83,8 @@ final class StoreRepairer {
             voters.remove(member.memberId());
             member.connections()
                     .longestConnected(voters)
-                    .ifPresent(transferee -> member.transferLeadership(
-                            transferee, ElectionRecorder.Transfer.CORRUPT_STORE, outcome -> {}));
+                    .ifPresent(transferee ->
+                            member.transferLeadership(transferee, TransferReason.CORRUPT_STORE, outcome -> {}));
         } else if (status.hasLeader()) {
             if (noOpProposed) dependencies.peers().send(new SnapshotRequest(member.memberId(), status.leader()));
             propose(AlarmRequest.newBuilder().setAction(AlarmAction.GET));

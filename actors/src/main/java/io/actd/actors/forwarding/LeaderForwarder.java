@@ -7,7 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.actd.actors.api.ResponseCallback;
-import io.actd.actors.history.ElectionRecorder;
+import io.actd.actors.api.TransferReason;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
@@ -363,7 +363,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
             case LeaseKeepAliveRequest keepAlive -> lessor.tell(new Lessor.KeepAlive(keepAlive.getID(), callback));
             case LeaseTimeToLiveRequest message -> lessor.tell(new Lessor.TimeToLive(message.getID(), callback));
             case MoveLeaderRequest move ->
-                member.transferLeadership(move.getTargetID(), ElectionRecorder.Transfer.REQUESTED, callback);
+                member.transferLeadership(move.getTargetID(), TransferReason.REQUESTED, callback);
             case MemberPromoteRequest promote -> promoter.accept(promote.getID(), callback);
             default -> throw new IllegalArgumentException(request.getClass().getName());
         }

@@ -1,6 +1,6 @@
 package io.actd.actors.guardian;
 
-import io.actd.actors.history.ElectionRecorder;
+import io.actd.actors.api.TransferReason;
 import io.actd.protocol.Outcome;
 import java.time.Duration;
 import java.util.Set;
@@ -99,9 +99,7 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
         var self = getContext().getSelf();
         if (caughtUp.contains(transferee))
             member.transferLeadership(
-                    transferee,
-                    ElectionRecorder.Transfer.SHUTDOWN,
-                    outcome -> self.tell(new TransferEnded(transferee, outcome)));
+                    transferee, TransferReason.SHUTDOWN, outcome -> self.tell(new TransferEnded(transferee, outcome)));
         else timers.startSingleTimer(Timer.POLL, POLL_INTERVAL);
         return this;
     }

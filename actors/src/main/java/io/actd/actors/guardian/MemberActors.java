@@ -1,5 +1,6 @@
 package io.actd.actors.guardian;
 
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.ApplierDependencies;
 import io.actd.actors.applier.PendingResponses;
@@ -246,8 +247,10 @@ final class MemberActors {
     /** Called on the Raft node's thread. */
     private void onStatus(RaftStatus status) {
         var before = facade.status();
-        if (before.leader() != status.leader() || before.term() != status.term())
+        if (before.leader() != status.leader() || before.term() != status.term()) {
             facade.events().elections().onStatus(status);
+            dependencies.listener().onEvent(new MemberEvent.LeaderChanged(status));
+        }
         facade.publish(status);
         if (before.leader() != status.leader()) peers.leader(status.leader());
         if (before.leader() != status.leader() || before.role() != status.role())

@@ -8,10 +8,10 @@ import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.SpaceShortage;
+import io.actd.actors.api.TransferReason;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.forwarding.LeaderForwarder;
-import io.actd.actors.history.ElectionRecorder;
 import io.actd.actors.history.EventRecorder;
 import io.actd.actors.history.RecentHistory;
 import io.actd.actors.history.ReportExchange;
@@ -303,7 +303,7 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public void transferLeadership(long to, ElectionRecorder.Transfer reason, ResponseCallback callback) {
+    public void transferLeadership(long to, TransferReason reason, ResponseCallback callback) {
         events().elections().onTransfer(reason);
         submitControlRequest(callback, requestId -> new RaftNode.TransferLeadership(to, requestId));
     }

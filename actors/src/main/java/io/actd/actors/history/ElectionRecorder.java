@@ -3,6 +3,7 @@ package io.actd.actors.history;
 import static io.actd.actors.history.EventRecorder.event;
 
 import io.actd.actors.api.RaftStatus;
+import io.actd.actors.api.TransferReason;
 import io.actd.protocol.extension.ClusterEvent;
 import io.actd.protocol.extension.ClusterEvent.Kind;
 import io.actd.statemachine.StateMachine;
@@ -14,24 +15,6 @@ import org.jspecify.annotations.Nullable;
  * the reason for a transfer. Thread-safe.
  */
 public final class ElectionRecorder {
-    /** Why a leader hands over. */
-    public enum Transfer {
-        REQUESTED("a client requested it", false),
-        SHUTDOWN("it was shutting down", false),
-        MANAGED("managed membership chose another leader", false),
-        STALLED_DISK("its disk had stalled", true),
-        CORRUPT_STORE("its store was corrupt", true),
-        LOST_QUORUM("it had lost its quorum", true);
-
-        private final String reason;
-        private final boolean failure;
-
-        Transfer(String reason, boolean failure) {
-            this.reason = reason;
-            this.failure = failure;
-        }
-    }
-
     private final StateMachine state;
     private final RecentHistory history;
 
@@ -42,7 +25,7 @@ public final class ElectionRecorder {
     private long transferTerm;
 
     /** The reason for this member's latest attempt to hand over the term of {@link #led}. */
-    private @Nullable Transfer transfer;
+    private @Nullable TransferReason transfer;
 
     private @Nullable ClusterEvent handover;
 
@@ -52,7 +35,7 @@ public final class ElectionRecorder {
     }
 
     /** Call it before this member tries to hand over its leadership. */
-    public synchronized void onTransfer(Transfer reason) {
+    public synchronized void onTransfer(TransferReason reason) {
         if (led.isLeader()) transfer = reason;
     }
 
@@ -71,9 +54,12 @@ public final class ElectionRecorder {
         } else if (!now.hasLeader()
                 && now.term() == led.term()
                 && state.membership().isVoter(led.leader())) {
-            onTransfer(Transfer.LOST_QUORUM); // a leader that steps down tells a follower to campaign
+            onTransfer(TransferReason.LOST_QUORUM); // a leader that steps down tells a follower to campaign
             var event = led.isLeader()
-                    ? event(Kind.LEADER_LOSS, name(led.leader()) + " stepped down", Transfer.LOST_QUORUM.reason)
+                    ? event(
+                                    Kind.LEADER_LOSS,
+                                    name(led.leader()) + " stepped down",
+                                    describe(TransferReason.LOST_QUORUM))
                             .setPrecedence(1)
                     : event(Kind.LEADER_LOSS, name(history.memberId()) + " lost its leader", timeout());
             history.addEvent(event.setId(Long.toString(now.term())).setFailure(true));
@@ -91,9 +77,9 @@ public final class ElectionRecorder {
             var cause = (knowsFormer ? name(led.leader()) : "the leader") + " handed over";
             if (transfer == null || !knowsFormer) event.setCause(cause).setPrecedence(2);
             else
-                handover = event.setCause(cause + ", because " + transfer.reason)
+                handover = event.setCause(cause + ", because " + describe(transfer))
                         .setPrecedence(3)
-                        .setFailure(transfer.failure)
+                        .setFailure(isFailure(transfer))
                         .build();
         } else if (state.membership().isVoter(led.leader())) {
             event.setCause(led.isLeader() ? name(led.leader()) + " had lost its quorum" : timeout())
@@ -112,6 +98,24 @@ public final class ElectionRecorder {
 
     synchronized boolean hasWon(long term) {
         return led.isLeader() && led.term() == term;
+    }
+
+    private static String describe(TransferReason reason) {
+        return switch (reason) {
+            case REQUESTED -> "a client requested it";
+            case SHUTDOWN -> "it was shutting down";
+            case PLACEMENT -> "managed membership chose another leader";
+            case STALLED_DISK -> "its disk had stalled";
+            case CORRUPT_STORE -> "its store was corrupt";
+            case LOST_QUORUM -> "it had lost its quorum";
+        };
+    }
+
+    private static boolean isFailure(TransferReason reason) {
+        return switch (reason) {
+            case REQUESTED, SHUTDOWN, PLACEMENT -> false;
+            case STALLED_DISK, CORRUPT_STORE, LOST_QUORUM -> true;
+        };
     }
 
     private String timeout() {

@@ -1,6 +1,7 @@
 package io.actd.actors.managed;
 
-import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.MemberEvent;
+import io.actd.actors.api.MemberListener;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.extension.ManagedMembership;
 import java.util.Locale;
@@ -11,12 +12,12 @@ import org.slf4j.LoggerFactory;
 final class EventReporter {
     private static final Logger log = LoggerFactory.getLogger(EventReporter.class);
 
-    private final MemberMetrics metrics;
+    private final MemberListener listener;
     private final long startMillis;
     private long reportedVersion;
 
-    EventReporter(MemberMetrics metrics, long startMillis) {
-        this.metrics = metrics;
+    EventReporter(MemberListener listener, long startMillis) {
+        this.listener = listener;
         this.startMillis = startMillis;
     }
 
@@ -25,7 +26,7 @@ final class EventReporter {
             log.info("the membership is manual again, because no member was started with --voters");
         for (var event : managed.getEventsList()) {
             if (event.getVersion() <= reportedVersion || event.getUnixMillis() < startMillis) continue;
-            metrics.membershipChanged(event);
+            listener.onEvent(new MemberEvent.FromExtension(event));
             log.atInfo()
                     .addKeyValue("action", event.getAction().name().toLowerCase(Locale.ROOT))
                     .addKeyValue("member-id", MemberIds.hex(event.getMemberId()))

@@ -2,7 +2,7 @@ package io.actd.actors.managed;
 
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.ResponseCallback;
-import io.actd.actors.history.ElectionRecorder;
+import io.actd.actors.api.TransferReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
@@ -91,7 +91,7 @@ public final class MembershipManager extends AbstractMatchingBehavior<Membership
         this.raftNode = raftNode;
         this.config = config;
         this.clock = dependencies.environment().clock();
-        this.reporter = new EventReporter(dependencies.metrics(), clock.epochMillis());
+        this.reporter = new EventReporter(dependencies.listener(), clock.epochMillis());
     }
 
     /** Creates the behavior. */
@@ -205,7 +205,7 @@ public final class MembershipManager extends AbstractMatchingBehavior<Membership
                 .build();
         ResponseCallback completed = outcome -> self.tell(new Completed(polled.tracker(), event, outcome));
         if (decision.action() == MembershipEvent.Action.TRANSFER_LEADERSHIP) {
-            member.transferLeadership(event.getMemberId(), ElectionRecorder.Transfer.MANAGED, completed);
+            member.transferLeadership(event.getMemberId(), TransferReason.PLACEMENT, completed);
             return;
         }
         var change = ManagedChange.newBuilder()

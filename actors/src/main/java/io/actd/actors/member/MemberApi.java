@@ -6,7 +6,7 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ResponseCallback;
-import io.actd.actors.history.ElectionRecorder;
+import io.actd.actors.api.TransferReason;
 import io.actd.actors.history.EventRecorder;
 import io.actd.actors.history.ReportExchange;
 import io.actd.actors.peer.PeerAddress;
@@ -62,7 +62,7 @@ public interface MemberApi extends ProposalApi, ReadApi {
      * Transfers leadership to voter {@code to} and responds with a {@code MoveLeaderResponse} once it is the leader
      * (spec MT-12).
      */
-    void transferLeadership(long to, ElectionRecorder.Transfer reason, ResponseCallback callback);
+    void transferLeadership(long to, TransferReason reason, ResponseCallback callback);
 
     /** Has the leader, which may be another member, run {@link #transferLeadership}. */
     void forwardLeadershipTransfer(long to, ResponseCallback callback);

@@ -1,8 +1,10 @@
 package io.actd.actors.member;
 
+import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.peer.PeerNetwork;
 import io.actd.persistence.environment.Environment;
+import java.util.ArrayList;
 
 /**
  * The environment, storage, network, metrics and extensions that a member uses.
@@ -14,4 +16,11 @@ public record MemberDependencies(
         StorageSettings storage,
         PeerNetwork network,
         MemberMetrics metrics,
-        MemberExtensions extensions) {}
+        MemberExtensions extensions) {
+    /** Returns the receiver of the member's events, which passes them to the metrics and to the extensions. */
+    public MemberListener listener() {
+        var listeners = new ArrayList<MemberListener>(extensions.listeners());
+        listeners.addFirst(metrics);
+        return MemberListener.all(listeners);
+    }
+}

@@ -2,8 +2,8 @@ package io.actd.actors.role;
 
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
+import io.actd.actors.api.TransferReason;
 import io.actd.actors.applier.Applier;
-import io.actd.actors.history.ElectionRecorder;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSenders;
@@ -96,7 +96,7 @@ final class EffectExecutor {
                 // The behaviors read the new role from the status, which is already published.
                 case Effect.RoleChanged changed -> {}
                 case Effect.DiskStalled stalled -> {
-                    dependencies.events().elections().onTransfer(ElectionRecorder.Transfer.STALLED_DISK);
+                    dependencies.events().elections().onTransfer(TransferReason.STALLED_DISK);
                     logDiskStall(stalled.to());
                 }
                 case Effect.TransferEnded ended -> requests.transfers().complete(ended.to(), ended.completed());

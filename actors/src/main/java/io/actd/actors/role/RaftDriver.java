@@ -133,10 +133,7 @@ final class RaftDriver {
         if (event == null) return;
         var step = raft().on(event);
         // Publish first: this member must know its new status before its peers do.
-        if (publisher.publish(raft())) {
-            dependencies.metrics().leaderChanged();
-            requests.onLeaderElected();
-        }
+        if (publisher.publish(raft())) requests.onLeaderElected();
         effects.execute(step.effects(), status());
     }
 

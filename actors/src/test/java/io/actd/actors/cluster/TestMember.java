@@ -12,9 +12,9 @@ import com.typesafe.config.ConfigFactory;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.api.TransferReason;
 import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.guardian.Member;
-import io.actd.actors.history.ElectionRecorder;
 import io.actd.actors.lease.LeaseListings;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
@@ -327,7 +327,7 @@ final class TestMember {
     }
 
     CompletableFuture<Outcome> transferTo(long to) {
-        return ask(callback -> api().transferLeadership(to, ElectionRecorder.Transfer.REQUESTED, callback));
+        return ask(callback -> api().transferLeadership(to, TransferReason.REQUESTED, callback));
     }
 
     /** The values put to that key from a revision on, as a watch on this member reports them. */

@@ -5,7 +5,7 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
-import io.actd.actors.history.ElectionRecorder;
+import io.actd.actors.api.TransferReason;
 import io.actd.actors.history.EventRecorder;
 import io.actd.actors.history.ReportExchange;
 import io.actd.actors.member.ExitReason;
@@ -258,7 +258,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public void transferLeadership(long to, ElectionRecorder.Transfer reason, ResponseCallback callback) {
+    public void transferLeadership(long to, TransferReason reason, ResponseCallback callback) {
         throw new AssertionError("unexpected leadership transfer");
     }
 

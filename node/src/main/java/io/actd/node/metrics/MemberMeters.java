@@ -2,6 +2,7 @@ package io.actd.node.metrics;
 
 import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.SnapshotMetrics;
 import io.actd.grpc.metrics.HistogramBuckets;
@@ -235,8 +236,9 @@ final class MemberMeters implements MemberMetrics {
     }
 
     @Override
-    public void leaderChanged() {
-        leaderChanges.inc();
+    public void onEvent(MemberEvent event) {
+        if (event instanceof MemberEvent.LeaderChanged(var status) && status.hasLeader()) leaderChanges.inc();
+        if (event instanceof MemberEvent.FromExtension(MembershipEvent change)) membershipChanged(change);
     }
 
     @Override
@@ -336,8 +338,7 @@ final class MemberMeters implements MemberMetrics {
         failedPromotions.with(reason).inc();
     }
 
-    @Override
-    public void membershipChanged(MembershipEvent event) {
+    private void membershipChanged(MembershipEvent event) {
         membershipChanges
                 .with(
                         event.getAction().name().toLowerCase(Locale.ROOT),

@@ -2,7 +2,7 @@ package io.actd.requests.cluster;
 
 import com.google.protobuf.Message;
 import io.actd.actors.api.MemberChange;
-import io.actd.actors.history.ElectionRecorder;
+import io.actd.actors.api.TransferReason;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
@@ -143,8 +143,8 @@ public interface ClusterChange extends Procedure {
         public CompletionStage<Message> execute(Call call) {
             EtcdError.NOT_LEADER.throwIf(!call.member().status().isLeader());
             return Call.ask(
-                    callback -> call.member()
-                            .transferLeadership(request.getTargetID(), ElectionRecorder.Transfer.REQUESTED, callback),
+                    callback ->
+                            call.member().transferLeadership(request.getTargetID(), TransferReason.REQUESTED, callback),
                     Message.class);
         }
     }
