@@ -268,14 +268,13 @@ class AdmissionConformanceTest {
     private void checkAudit(List<Case> cases, User user, Set<AuditKind> kinds) throws Exception {
         var expected = new HashMap<Case, List<String>>();
         for (var each : cases) {
-            // A plain read has no request ID, so a new prefix identifies it. It begins with a Range.
+            // A plain read has no request ID, so a new prefix identifies it.
             boolean plainRead = each.transport() == Transport.PLAIN && each.isReadOnly();
             fixture.prepare(AlarmType.NONE);
             if (plainRead) fixture.renewKeys();
             var request = each.request(fixture).withId();
-            boolean succeeded = request.send(server, user).succeeded();
-            var rpc = plainRead && !succeeded ? "Range" : each.name();
-            expected.put(each, List.of(plainRead ? fixture.prefix() : request.id(), "/" + rpc + "\""));
+            request.send(server, user);
+            expected.put(each, List.of(plainRead ? fixture.prefix() : request.id(), "/" + each.name() + "\""));
         }
         server.close();
         var lines = Files.readAllLines(server.auditLog()).stream()

@@ -12,8 +12,6 @@ import io.actd.grpc.gateway.Routes;
 import io.actd.node.flag.FlagValues;
 import io.actd.requests.Caller;
 import io.actd.requests.RpcMethod;
-import io.actd.requests.kv.RangeStream;
-import io.actd.requests.kv.WatchKeys;
 import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.kv.DeleteRange;
 import io.actd.statemachine.kv.Put;
@@ -50,10 +48,7 @@ record Case(RpcMethod<?> method, Variant variant, Operation operation, Transport
 
     /** The requests of the plain API, which has no table of routes, by the operation that serves them. */
     private static final Map<Class<?>, List<String>> PLAIN_ROUTES = Map.of(
-            Range.class, List.of("GET {key}", "GET {key}?index={first}"),
-            RangeStream.class,
-                    List.of("GET {prefix}?recurse", "GET {prefix}?keys", "GET {prefix}?recurse&index={first}"),
-            WatchKeys.class, List.of("GET {prefix}?watch&recurse&index={first}"),
+            Range.class, List.of("GET {key}"),
             Put.class, List.of("PUT {key}", "PUT {key}?ttl=24h", "PUT {key}?sequential"),
             Txn.class, List.of("PUT {key}?cas={last}"),
             DeleteRange.class, List.of("DELETE {key}", "DELETE {prefix}?recurse"));

@@ -133,10 +133,7 @@ final class Fixture {
 
     /** Fills in a route of the plain API. */
     String expand(String route) {
-        return route.replace("{key}", key())
-                .replace("{prefix}", prefix)
-                .replace("{first}", "" + firstRevision)
-                .replace("{last}", "" + lastRevision);
+        return route.replace("{key}", key()).replace("{prefix}", prefix).replace("{last}", "" + lastRevision);
     }
 
     /** The key is also the leader of the election. */

@@ -95,18 +95,7 @@ class MemoryConformanceTest {
                         .filter(bytes -> bytes >= Fixture.LARGE_BYTES);
             }
         });
-        flood(List.of(get.request(fixture)), this::awaitResponses);
-    }
-
-    @Test
-    @Tag("slow")
-    void waitsForOneLargeValue_endNoMember() throws Exception {
-        var get = plainGet();
-        var wait = new Case(get.method(), get.variant(), get.operation(), Transport.PLAIN, "GET {key}?index={last}");
-        flood(List.of(wait.request(fixture)), calls -> {
-            fixture.put(fixture.value());
-            stallAndDrain(calls);
-        });
+        flood(List.of(get.request(fixture)), this::stallAndDrain);
     }
 
     private Case plainGet() {

@@ -1,7 +1,6 @@
 package io.actd.extensions.plainhttp;
 
 import com.google.protobuf.Message;
-import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
@@ -9,7 +8,6 @@ import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.AuthenticateResponse;
 import io.actd.requests.Caller;
 import io.actd.requests.RequestProcessor;
-import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.service.RpcMethods;
@@ -17,31 +15,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.util.ByteString;
 
-/** Calls the services through the {@link io.actd.requests.RequestProcessor}. Stages and sources fail with {@link RpcException}. Thread-safe. */
-record Calls(RequestProcessor processor, Materializer materializer) {
+/** Calls the services through the {@link io.actd.requests.RequestProcessor}. Stages fail with {@link RpcException}. Thread-safe. */
+record Calls(RequestProcessor processor) {
     /** Calls a unary method whose response has no key-values. Dependent stages may run on an actor's thread. */
     <Q extends Message, R> CompletionStage<R> unary(RpcMethod<Q> method, Q request, Caller caller, Class<R> type) {
         return processor.serve(method, request, caller, body -> {
             body.close();
             return type.cast(body.message());
         });
-    }
-
-    /** Calls a streaming method with one request. Throws {@link RpcException} if the call is not admitted. */
-    <Q extends Message> Source<ResponseBody, NotUsed> stream(RpcMethod<Q> method, Q request, Caller caller) {
-        return processor.serve(method, Source.single(request), caller);
-    }
-
-    /** Starts a stream, and returns all of it once its first element has shown that the call succeeds. */
-    CompletionStage<Source<ByteString, NotUsed>> begin(Source<ByteString, NotUsed> source, HttpRequest request) {
-        return Exchanges.begin(source, request, materializer)
-                .thenApply(started -> Source.from(started.first()).concatLazy(started.second()));
     }
 
     /**

@@ -1,19 +1,25 @@
 package io.actd.extensions.plainhttp;
 
+import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.limit.BodyReader;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RpcException;
+import io.actd.requests.service.RpcMethods;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
+import org.apache.pekko.util.ByteString;
 
 /**
  * The plain HTTP API: keys in the path, values in the body. Thread-safe.
@@ -26,7 +32,7 @@ public final class PlainApi implements HttpHandler {
 
     private final RequestProcessor processor;
     private final Materializer materializer;
-    private final Reads reads;
+    private final Calls calls;
     private final Writes writes;
 
     PlainApi(RequestProcessor processor) {
@@ -34,9 +40,7 @@ public final class PlainApi implements HttpHandler {
         var requestTimeout = system.settings().config().getDuration("actd.api.request-receive-timeout");
         this.processor = processor;
         this.materializer = SystemMaterializer.get(system).materializer();
-        var calls = new Calls(processor, materializer);
-        var keepAlive = system.settings().config().getDuration("actd.api.event-stream-keep-alive");
-        this.reads = new Reads(calls, new Watches(calls, keepAlive));
+        this.calls = new Calls(processor);
         var tooLarge = GrpcStatus.of(EtcdError.REQUEST_TOO_LARGE);
         this.writes = new Writes(
                 calls,
@@ -78,11 +82,40 @@ public final class PlainApi implements HttpHandler {
                     PlainResponses.text(405, revision(), "actd: method not allowed; to write a key, use PUT")
                             .addHeader(RawHeader.create("Allow", "GET, HEAD, PUT, DELETE")));
         }
-        // It would stay in memory for as long as a blocking read waits.
         if (request.entity().getContentLengthOption().orElse(0) > 0)
             throw PlainRequest.invalid("only PUT has a body; parameters belong in the URL");
         var parsed = new PlainRequest(request);
-        return method.equals("DELETE") ? writes.delete(parsed) : reads.serve(parsed);
+        return method.equals("DELETE") ? writes.delete(parsed) : get(parsed);
+    }
+
+    private CompletionStage<HttpResponse> get(PlainRequest request) {
+        if (request.has("watch") || request.has("index") || request.has("wait"))
+            throw PlainRequest.invalid("this API does not watch keys; use POST /v3/watch of the JSON gateway");
+        if (request.has("keys") || request.has("recurse"))
+            throw PlainRequest.invalid(
+                    "this API does not list keys; use POST /v3/kv/range of the JSON gateway, with a range_end");
+        request.allowOnly("revision");
+        var range = RangeRequest.newBuilder()
+                .setKey(request.key())
+                .setRevision(request.number("revision"))
+                .build();
+        // A response with a single key is never streamed, so its message has the value.
+        return calls.authenticate(request)
+                .thenCompose(metadata -> processor.serve(
+                        RpcMethods.RANGE,
+                        range,
+                        metadata.caller(request.http()),
+                        body -> Exchanges.owning(body, value((RangeResponse) body.message(), range.getRevision()))));
+    }
+
+    /** @param revision the revision that the client has asked for, or 0 */
+    private static HttpResponse value(RangeResponse found, long revision) {
+        long at = revision > 0 ? revision : found.getHeader().getRevision();
+        if (found.getKvsCount() == 0) return PlainResponses.text(404, at, EtcdError.KEY_NOT_FOUND.text());
+        var value = ByteString.fromArrayUnsafe(found.getKvs(0).getValue().toByteArray());
+        return PlainResponses.of(200, at)
+                .addHeader(PlainResponses.etag(found.getKvs(0).getModRevision()))
+                .withEntity(ContentTypes.APPLICATION_OCTET_STREAM, value);
     }
 
     private HttpResponse failed(Throwable failure) {

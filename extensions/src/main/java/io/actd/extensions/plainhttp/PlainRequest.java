@@ -4,7 +4,6 @@ import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import io.actd.grpc.call.Metadata;
 import io.actd.grpc.http.RequestTarget;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.RpcException;
 import java.time.Duration;
@@ -20,9 +19,6 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 /** The key, the query parameters and the headers of a request. All methods throw {@link RpcException} for malformed input. */
 final class PlainRequest {
     static final String PATH = "/v1/kv/";
-
-    /** The lowest key. As the end of a range it means that there is no end. */
-    static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
@@ -51,23 +47,9 @@ final class PlainRequest {
         return http;
     }
 
-    /** The key, or the prefix if the request {@link #isPrefix is for one}. May be empty. */
+    /** The key, or the prefix of a recursive DELETE. May be empty. */
     ByteString key() {
         return key;
-    }
-
-    boolean isPrefix() {
-        return flag("recurse") || flag("keys");
-    }
-
-    /** The {@code key} of the requested range. */
-    ByteString rangeStart() {
-        return key.isEmpty() && isPrefix() ? ZERO : key;
-    }
-
-    /** The {@code range_end} of the requested range. */
-    ByteString rangeEnd() {
-        return isPrefix() ? KeyRange.ofPrefix(key).end() : ByteString.EMPTY;
     }
 
     /** Rejects all other parameters, so that a misspelt condition does not make a write unconditional. */

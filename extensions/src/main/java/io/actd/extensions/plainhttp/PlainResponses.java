@@ -30,7 +30,6 @@ final class PlainResponses {
             entry(EtcdError.COMPACTED, 410),
             entry(EtcdError.REQUEST_TOO_LARGE, 413),
             entry(EtcdError.TOO_MANY_REQUESTS, 429),
-            entry(EtcdError.TOO_MANY_WATCHES, 429),
             entry(EtcdError.RESPONSE_DROPPED, 500),
             entry(EtcdError.NOT_CAPABLE, 503),
             entry(EtcdError.NOT_SUPPORTED_FOR_LEARNER, 503),

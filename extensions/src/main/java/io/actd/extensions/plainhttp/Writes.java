@@ -4,6 +4,7 @@ import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.grpc.limit.BodyReader;
+import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.SequentialKeys;
 import io.actd.protocol.api.Compare;
@@ -69,13 +70,13 @@ record Writes(Calls calls, BodyReader bodies) {
     CompletionStage<HttpResponse> delete(PlainRequest request) {
         request.allowOnly("cas", "recurse");
         var conditions = conditions(request);
-        if (request.isPrefix() && !conditions.isEmpty())
-            throw PlainRequest.invalid("a condition cannot be combined with recurse");
+        boolean recurse = request.flag("recurse");
+        if (recurse && !conditions.isEmpty()) throw PlainRequest.invalid("a condition cannot be combined with recurse");
         // The key stays empty even for a prefix, and is rejected: an unset variable in a script must not delete the
         // whole store.
         var delete = DeleteRangeRequest.newBuilder()
                 .setKey(request.key())
-                .setRangeEnd(request.rangeEnd())
+                .setRangeEnd(recurse ? KeyRange.ofPrefix(request.key()).end() : ByteString.EMPTY)
                 .build();
         return caller(request, options(request))
                 .thenCompose(caller -> conditions.isEmpty()

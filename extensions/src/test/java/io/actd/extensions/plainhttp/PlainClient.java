@@ -7,11 +7,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Assertions;
 
 /** An HTTP client for the plain API. Bodies have one char for each byte, and headers alternate between name and value. */
 record PlainClient(HttpClient http, String origin) implements AutoCloseable {
@@ -54,13 +51,6 @@ record PlainClient(HttpClient http, String origin) implements AutoCloseable {
 
     HttpResponse<String> delete(String target, String... headers) {
         return start("DELETE", target, "", headers).join();
-    }
-
-    /** The blocks of an event stream, without the empty lines between them. */
-    Scanner watch(String target, String... headers) throws Exception {
-        var response = http.send(request("GET", target, "", headers), HttpResponse.BodyHandlers.ofInputStream());
-        Assertions.assertEquals("text/event-stream", header(response, "Content-Type"));
-        return new Scanner(response.body(), StandardCharsets.UTF_8).useDelimiter("\n\n");
     }
 
     @Override

@@ -56,10 +56,7 @@ class PlainApiFuzzTest extends FuzzTarget {
                 "PUT a/b?cas=0\nIf-None-Match: *\nIf-Match: \"2\"\nContent-Type: text/plain; charset=utf-8\n\nvalue",
                 "PUT a/b\nactd-ttl: 600\nactd-sequential: false\nAuthorization: Basic YTpi\n\nvalue",
                 "GET a/b?revision=1\nOrigin: http://a\nactd-request-id: 1700000000000-a",
-                "HEAD a/b?index=0&wait=1ms\ntraceparent: 00-0123456789abcdef0123456789abcdef-0123456789abcdef-01",
-                "GET a/?keys&separator=/&limit=2&after=a/a",
-                "GET a/?recurse=true&limit=3",
-                "GET a/?watch&recurse&index=1\nLast-Event-ID: 1",
+                "HEAD a/b\ntraceparent: 00-0123456789abcdef0123456789abcdef-0123456789abcdef-01",
                 "DELETE a/b?cas=2",
                 "DELETE a/?recurse");
     }
@@ -88,21 +85,17 @@ class PlainApiFuzzTest extends FuzzTarget {
             var head = method + " " + PlainApi.PATH + target + " HTTP/1.1\nHost: localhost\nContent-Length: "
                     + body.length() + headers + "\n\n";
             socket.getOutputStream().write(bytes(head.replace("\n", "\r\n") + body));
-            // Ends a blocking read.
-            if (target.contains("index") && !target.contains("?watch&")) socket.shutdownOutput();
             var response = read(socket, method);
             assertNotEquals(500, response.status, response::toString);
             return response;
         }
     }
 
-    /** Skips a streamed body, which may be endless. The status is 0 for a request that was cancelled. */
     private static Response read(Socket socket, String method) throws IOException {
         var in = new BufferedInputStream(socket.getInputStream());
         var head = new StringBuilder();
         while (head.indexOf("\r\n\r\n", head.length() - 4) < 0) {
             int next = in.read();
-            if (next == -1 && socket.isOutputShutdown()) return new Response(0, "", "");
             assertNotEquals(-1, next, "the member closed the connection without a response");
             head.append((char) next);
         }
