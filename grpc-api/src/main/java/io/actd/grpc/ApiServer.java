@@ -17,7 +17,11 @@ import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.grpc.transport.RequestClassifier;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RequestSettings;
+import io.actd.requests.RoleLimits;
+import io.actd.requests.activity.ActivityListener;
+import io.actd.requests.activity.RecentActivity;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -101,8 +105,12 @@ public final class ApiServer {
                 config.servicePrefix(),
                 config.auth(),
                 new PasswordHasher(config.auth().bcryptCost()));
-        return new RequestProcessor(
-                system, member, settings, metrics, config.audit() == null ? null : new AuditLog(config.audit()));
+        var listeners = new ArrayList<>(config.extensions().callListeners());
+        listeners.add(new RoleLimits());
+        listeners.add(
+                new ActivityListener(new RecentActivity(member.state().current().clock()::nanoTime)));
+        if (config.audit() != null) listeners.add(new AuditLog(config.audit()));
+        return new RequestProcessor(system, member, settings, metrics, listeners);
     }
 
     /** Lets the handlers of extensions log where they are served, once the ports with these URLs are open. */

@@ -26,6 +26,7 @@ import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.requests.Caller;
+import io.actd.requests.activity.ActivityListener;
 import io.actd.requests.scheduler.Client;
 import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.operation.Operation.Priority;
@@ -300,7 +301,12 @@ class BurstTest {
             assertEquals(200, patient.get().statusCode());
         }
         assertEquals(1, calls.get("k").getKvs(0).getVersion());
-        assertEquals(1, server.processor().activity().report(1).getClients(0).getRejections());
+        assertEquals(
+                1,
+                ActivityListener.activityOf(server.processor())
+                        .report(1)
+                        .getClients(0)
+                        .getRejections());
     }
 
     @Test
@@ -315,7 +321,7 @@ class BurstTest {
             await("they wait", () -> used(Budget.CONNECTIONS) > 10_000);
         }
         assertAllServed(gets, 0);
-        var report = server.processor().activity().report(1);
+        var report = ActivityListener.activityOf(server.processor()).report(1);
         assertTrue(report.getClients(0).getQueueSeconds() > 0);
         for (var get : report.getSlowestList()) assertTrue(get.getQueueSeconds() <= get.getSeconds(), get::toString);
     }

@@ -55,6 +55,7 @@ public final class Call implements Requester {
     private final RequestProcessor processor;
     private final Caller caller;
     private final CallTimes times;
+    private final long startNanos;
 
     // Each is set by one step, and read by later ones.
     RequestMetrics.@Nullable Trace trace;
@@ -62,6 +63,8 @@ public final class Call implements Requester {
     long term;
     /** Whether the call has waited for another client, as a lock does. */
     boolean blocking;
+
+    volatile Observers observers = Observers.NONE;
 
     private @Nullable AuthChecks permissions;
     private @Nullable Client client;
@@ -75,6 +78,8 @@ public final class Call implements Requester {
         this.root = root == null ? this : root;
         this.outcome = root == null ? new CompletableFuture<>() : root.outcome;
         this.times = root == null ? new CallTimes() : root.times;
+        this.startNanos =
+                root != null ? root.startNanos : nanoTime() - caller.origin().queuedNanos();
         this.memory = root != null ? root.memory : clientMemory();
         this.requestMemory = requestShare().reserve();
     }
@@ -102,6 +107,36 @@ public final class Call implements Requester {
         client = null;
         memory = clientMemory();
         return Done.getInstance();
+    }
+
+    /** Returns what the call does. For a stream, it is the operation of an empty request. */
+    public Operation operation() {
+        return operation;
+    }
+
+    /** Returns the policy of the operation. */
+    public Operation.Policy policy() {
+        return policy;
+    }
+
+    /** Returns when the client's request arrived, on the member's clock. */
+    public long startNanos() {
+        return startNanos;
+    }
+
+    /** Returns whether the call has waited for another client, as a lock does. */
+    public boolean isBlocking() {
+        return blocking;
+    }
+
+    /** Returns the user, or else the name in the certificate; null if there is neither, or if the token is invalid. */
+    public @Nullable String userName() {
+        return processor.authenticator.userName(caller);
+    }
+
+    /** Returns the observers of the client's call. */
+    public CallListener.Observer observers() {
+        return root.observers;
     }
 
     /** Returns the client and its metadata. */

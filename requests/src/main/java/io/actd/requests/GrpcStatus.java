@@ -81,4 +81,9 @@ public record GrpcStatus(int code, String message, long retryAfterMillis) {
     public static GrpcStatus unexpected(Throwable failure) {
         return internal("actd: internal error: " + failure.getClass().getSimpleName());
     }
+
+    /** Returns whether the call has failed because of overload, a rate limit or a quota. */
+    public boolean isRejection() {
+        return code == RESOURCE_EXHAUSTED || message.equals(EtcdError.TOO_MANY_REQUESTS.text());
+    }
 }

@@ -7,12 +7,10 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.TxnRequest;
-import io.actd.requests.activity.RecentActivity;
 import io.actd.requests.scheduler.Client;
 import io.actd.requests.scheduler.Scheduler;
 import io.actd.statemachine.kv.Txn;
@@ -23,9 +21,11 @@ import io.actd.statemachine.operation.Operation.Priority;
 import io.actd.statemachine.operation.Query;
 import io.actd.statemachine.operation.RequestLimits;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -60,16 +60,14 @@ public final class RequestProcessor {
     final MemberApi member;
     final ActorSystem<?> system;
     final Authenticator authenticator;
-    final RoleLimits roleLimits;
     final Map<Shared<?>, Object> shared = new ConcurrentHashMap<>();
 
     private final RequestSettings settings;
     private final RequestMetrics metrics;
-    private final @Nullable Auditor audit;
+    private final List<CallListener> listeners;
     private final Scheduler scheduler;
     private final Proposer proposer;
     private final LimitReporter limits;
-    private final RecentActivity activity;
     private final Map<MethodDescriptor, RequestMetrics.Rpc> counters = new ConcurrentHashMap<>();
 
     /** Has the share of a connection, so that its small requests are served while clients exhaust a budget. */
@@ -78,26 +76,24 @@ public final class RequestProcessor {
     private final Set<Call> endless = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
-    /** @param audit null if the audit log is disabled */
+    /** @param listeners see the calls of clients, in this order */
     public RequestProcessor(
             ActorSystem<?> system,
             MemberApi member,
             RequestSettings settings,
             RequestMetrics metrics,
-            @Nullable Auditor audit) {
+            List<CallListener> listeners) {
         this.system = system;
         this.member = member;
         this.settings = settings;
         this.metrics = metrics;
-        this.audit = audit;
+        this.listeners = List.copyOf(listeners);
         this.self =
                 Caller.of(new Caller.Origin(null, member.memory().forConnection(), null), Caller.MEMBER.credentials());
-        this.activity = new RecentActivity(member.state().current().clock()::nanoTime);
         this.limits = new LimitReporter(metrics, member.state().current().clock());
         this.authenticator = new Authenticator(member, settings.auth());
         this.scheduler = new Scheduler(system, member);
         this.proposer = new Proposer(member, settings.limits(), system.executionContext());
-        this.roleLimits = new RoleLimits(member, authenticator);
         member.whileOutOfService(() -> endless.forEach(Call::failIfOutOfService));
     }
 
@@ -118,13 +114,14 @@ public final class RequestProcessor {
         }
         var counted = counters(method.descriptor());
         call.trace = counted.trace(caller.traceParent());
-        var meter = begin(method, call);
+        begin(method, call);
         counted.recordReceived(request.getSerializedSize());
         if (!call.outcome.isDone() && !reserveRequest(call)) call.fail(RpcException.noMemory());
+        var served = call;
         return respond(call, verifyAndAdmit(method, call), body -> {
             var encoded = encoder.apply(body);
             counted.recordSent(body.sizeBytes());
-            meter.onResponse(body.sizeBytes());
+            served.observers.onResponse(body);
             return encoded;
         });
     }
@@ -137,37 +134,31 @@ public final class RequestProcessor {
     public <Q extends Message> Source<ResponseBody, NotUsed> serve(
             RpcMethod<Q> method, Source<Q, NotUsed> requests, Caller caller) {
         var call = new Call(this, method.operation().apply(method.prototype(), caller), caller, null);
-        var meter = begin(method, call);
+        begin(method, call);
         boolean verified = !authenticator.needsVerification(caller);
-        if (verified) roleLimits.admit(method, call);
+        var admitted = verified || call.outcome.isDone() ? admit(method, call) : DONE;
         if (call.outcome.isDone()) throw RpcException.of(call.outcome.exceptionNow());
         var counted = counters(method.descriptor());
-        var audited = audit == null ? null : new AuditedStream(call.memory(Budget.CALLS));
-        completeWith(call, audited);
         var received = requests.map(request -> {
             counted.recordReceived(request.getSerializedSize());
-            meter.onStreamRequest(request.getSerializedSize());
             return request;
         });
         var responses = verified
-                ? received.via(responses(method, call, audited))
-                : received.flatMapPrefix(1, first -> verifyAndRespond(method, call, audited, first));
+                ? received.via(responses(method, call, admitted))
+                : received.flatMapPrefix(1, first -> verifyAndRespond(method, call, first));
         return responses.via(new StreamLifecycle(call, response -> {
             counted.recordSent(response.sizeBytes());
-            meter.onResponse(response.sizeBytes());
-            if (audited != null) audited.onResponse(response.message());
+            call.observers.onResponse(response);
         }));
     }
 
     private <Q extends Message> Flow<Q, ResponseBody, NotUsed> responses(
-            RpcMethod<Q> method, Call call, @Nullable AuditedStream audited) {
+            RpcMethod<Q> method, Call call, CompletableFuture<?> admitted) {
         var caller = call.caller();
-        var requests = Flow.<Q>create();
-        if (audited != null)
-            requests = requests.mapAsync(1, request -> {
-                audited.onRequest(audit(method, method.operation().apply(request, caller), caller), request);
-                return awaitAudit().thenApply(capacity -> request);
-            });
+        var requests = Flow.<Q>create().mapAsync(1, request -> {
+            var wait = call.observers.onRequest(request);
+            return (wait == null ? admitted : admitted.thenCompose(done -> wait)).thenApply(done -> request);
+        });
         var handler = method.handler();
         return handler != null
                 ? requests.via(handler.serve(call))
@@ -182,16 +173,16 @@ public final class RequestProcessor {
      * @param first the first request, which holds memory while it waits; empty if the client has sent none
      */
     private <Q extends Message> Flow<Q, ResponseBody, ?> verifyAndRespond(
-            RpcMethod<Q> method, Call call, @Nullable AuditedStream audited, Iterable<Q> first) {
+            RpcMethod<Q> method, Call call, Iterable<Q> first) {
         var request = first.iterator().hasNext() ? first.iterator().next() : method.prototype();
         if (!reserveRequest(call, request)) throw RpcException.noMemory();
         return Flow.completionStageFlow(scheduler
                 .submit(call, Operation.Work.VERIFY, call::verifyToken)
                 .whenComplete((verified, failure) -> call.requestMemory.close())
                 .thenApply(verified -> {
-                    roleLimits.admit(method, call);
+                    var admitted = admit(method, call);
                     if (call.outcome.isDone()) throw RpcException.of(call.outcome.exceptionNow());
-                    return Flow.<Q>create().prepend(Source.from(first)).via(responses(method, call, audited));
+                    return Flow.<Q>create().prepend(Source.from(first)).via(responses(method, call, admitted));
                 }));
     }
 
@@ -266,17 +257,17 @@ public final class RequestProcessor {
     }
 
     /** Starts the metrics of a client's call, and fails it if this member cannot serve it (spec O-1). */
-    private CallMeter begin(RpcMethod<?> method, Call call) {
+    private void begin(RpcMethod<?> method, Call call) {
         var caller = call.caller();
         var counted = counters(method.descriptor());
-        var meter = new CallMeter(method, call);
+        if (caller.origin().queuedNanos() > 0) call.onDequeued(caller.origin().queuedNanos());
         long startNanos = counted.recordStarted();
         metrics.recordClientRequest(method.descriptor().isServerStreaming(), caller.apiVersion());
         call.outcome.handle((response, failure) -> {
             var status = status(failure);
             counted.recordHandled(status.code(), startNanos);
             if (call.trace != null) call.trace.finish(status.code());
-            meter.onEnd(status);
+            if (status.isRejection()) metrics.recordRejection(call.policy.priority());
             return null;
         });
         boolean needsVoter =
@@ -289,7 +280,6 @@ public final class RequestProcessor {
         call.failIfOutOfService();
         if (!caller.apiVersionIsUtf8()) call.fail(EtcdError.INVALID_CLIENT_API_VERSION);
         if (caller.requireLeader() && !member.status().hasLeader()) call.fail(EtcdError.NO_LEADER); // spec MD-2
-        return meter;
     }
 
     private static GrpcStatus status(@Nullable Throwable failure) {
@@ -311,30 +301,21 @@ public final class RequestProcessor {
                 .thenCompose(admitted -> admitted);
     }
 
-    /** Runs the steps of a unary call that need its user. The future fails if the call has failed. */
+    /** Shows a client's call to the listeners. The future fails if the call has failed. */
     private CompletableFuture<?> admit(RpcMethod<?> method, Call call) {
-        completeWith(call, audit(method, call.operation, call.caller()));
-        roleLimits.admit(method, call);
-        return call.outcome.isDone() ? call.outcome : awaitAudit();
-    }
-
-    private static void completeWith(Call call, Auditor.@Nullable Entry audited) {
-        if (audited != null)
-            call.outcome.whenComplete((response, failure) -> audited.complete(status(failure), response));
-    }
-
-    /** Resolves the user now, because the token may expire before the call completes. */
-    private Auditor.@Nullable Entry audit(RpcMethod<?> method, Operation operation, Caller caller) {
-        if (audit == null) return null;
-        var kind = operation.policy().audit();
-        return kind == null || !audit.records(kind)
-                ? null
-                : audit.begin(method.descriptor(), operation.request(), caller, authenticator.userName(caller));
-    }
-
-    private CompletableFuture<?> awaitAudit() {
-        var capacity = audit == null ? DONE : audit.awaitCapacity();
-        return capacity.isDone() ? DONE : capacity.thenRunAsync(() -> {}, system.executionContext());
+        call.observers = Observers.begin(listeners, method, call);
+        call.outcome.whenComplete((response, failure) -> call.observers.onEnd(status(failure)));
+        CompletionStage<?> wait = null;
+        try {
+            for (var listener : listeners)
+                if (!call.outcome.isDone()) wait = Observers.both(wait, listener.admit(method, call));
+        } catch (RpcException rejected) {
+            call.fail(rejected);
+        }
+        if (call.outcome.isDone()) return call.outcome;
+        return wait == null
+                ? DONE
+                : wait.thenRunAsync(() -> {}, system.executionContext()).toCompletableFuture();
     }
 
     private static boolean reserveRequest(Call call) {
@@ -469,13 +450,9 @@ public final class RequestProcessor {
 
     /** Records a request that has ended in the transport, because it was rejected for lack of memory or its client has gone. */
     public void recordUnserved(io.actd.requests.scheduler.Flow flow, long queuedNanos, boolean rejected) {
-        var client = activity.of(flow.client(), activity.nanoTime());
-        client.addRequest(0);
-        client.addResponse(0, queuedNanos, 0);
         if (queuedNanos > 0) metrics.recordQueued(flow.priority(), queuedNanos);
-        if (!rejected) return;
-        client.addRejection();
-        metrics.recordRejection(flow.priority());
+        if (rejected) metrics.recordRejection(flow.priority());
+        for (var listener : listeners) listener.onUnserved(flow, queuedNanos, rejected);
     }
 
     /** Returns the queues of the log and the read pools. */
@@ -483,9 +460,9 @@ public final class RequestProcessor {
         return scheduler;
     }
 
-    /** Returns the busiest clients and the slowest requests. */
-    public RecentActivity activity() {
-        return activity;
+    /** Returns the listeners. */
+    public List<CallListener> listeners() {
+        return listeners;
     }
 
     /** Returns the actor system of the member. */

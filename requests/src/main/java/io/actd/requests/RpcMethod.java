@@ -63,6 +63,12 @@ public record RpcMethod<Q extends Message>(
         return new RpcMethod<>(descriptor, prototype, operation, handler, path);
     }
 
+    /** Returns the operation of a request, which must have the type of the prototype. */
+    @SuppressWarnings("unchecked")
+    public Operation operationOf(Message request, Caller caller) {
+        return operation.apply((Q) request, caller);
+    }
+
     /** Returns the parser for requests. It drops unknown fields, which take many times their size and would be replicated. */
     @SuppressWarnings("unchecked") // a message's parser has the type of the message
     public Parser<Q> parser() {

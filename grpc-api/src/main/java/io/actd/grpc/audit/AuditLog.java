@@ -5,9 +5,13 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.MembershipEvent;
-import io.actd.requests.Auditor;
+import io.actd.requests.Call;
+import io.actd.requests.CallListener;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
+import io.actd.requests.ResponseBody;
+import io.actd.requests.RpcMethod;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.AuditKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,12 +20,12 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Writes one line of JSON for each request when it completes, and for each change of managed membership. */
-public final class AuditLog implements Auditor {
+public final class AuditLog implements CallListener {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
@@ -51,19 +55,29 @@ public final class AuditLog implements Auditor {
     }
 
     @Override
-    public CompletableFuture<?> awaitCapacity() {
-        return config.sink().awaitCapacity();
+    public @Nullable Observer onBegin(RpcMethod<?> method, Call call) {
+        return method.descriptor().isServerStreaming()
+                ? new AuditedStream(this, method, call)
+                : begin(method, call.operation(), call);
     }
 
+    /** Makes calls wait while the sink is full. */
     @Override
-    public boolean records(AuditKind kind) {
-        return config.kinds().contains(kind);
+    public @Nullable CompletionStage<?> admit(RpcMethod<?> method, Call call) {
+        var capacity = config.sink().awaitCapacity();
+        return capacity.isDone() ? null : capacity;
     }
 
-    @Override
-    public Entry begin(MethodDescriptor method, Message request, Caller caller, @Nullable String user) {
-        return new PendingEntry(
-                methodInfos.computeIfAbsent(method, MethodInfo::of), request, caller, user, System.nanoTime());
+    private boolean records(@Nullable AuditKind kind) {
+        return kind != null && config.kinds().contains(kind);
+    }
+
+    /** Starts the record of a request, unless its kind is not recorded. It finds the user now, because the token may expire. */
+    @Nullable
+    Entry begin(RpcMethod<?> method, Operation operation, Call call) {
+        if (!records(operation.policy().audit())) return null;
+        var info = methodInfos.computeIfAbsent(method.descriptor(), MethodInfo::of);
+        return new Entry(info, operation.request(), call.caller(), call.userName(), System.nanoTime());
     }
 
     /** Records a change that this member has applied, if the kind {@code admin} is recorded. Does not block. */
@@ -88,14 +102,15 @@ public final class AuditLog implements Auditor {
         }
     }
 
-    private final class PendingEntry implements Entry {
+    final class Entry implements Observer {
         private final MethodInfo methodInfo;
         private final Message request;
         private final Caller caller;
         private final @Nullable String user;
         private final long startNanos;
+        private @Nullable Message unaryResponse;
 
-        PendingEntry(MethodInfo methodInfo, Message request, Caller caller, @Nullable String user, long startNanos) {
+        Entry(MethodInfo methodInfo, Message request, Caller caller, @Nullable String user, long startNanos) {
             this.methodInfo = methodInfo;
             this.request = request;
             this.caller = caller;
@@ -104,7 +119,16 @@ public final class AuditLog implements Auditor {
         }
 
         @Override
-        public void complete(GrpcStatus status, @Nullable Message response) {
+        public void onResponse(ResponseBody body) {
+            unaryResponse = body.message();
+        }
+
+        @Override
+        public void onEnd(GrpcStatus status) {
+            complete(status, unaryResponse);
+        }
+
+        void complete(GrpcStatus status, @Nullable Message response) {
             long micros = (System.nanoTime() - startNanos) / 1000;
             try (var line = new AuditRecord()) {
                 var json = line.json;

@@ -3,6 +3,7 @@ package io.actd.node.metrics;
 import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.protocol.extension.ClientLoad;
 import io.actd.requests.RequestProcessor;
+import io.actd.requests.activity.ActivityListener;
 import io.actd.statemachine.operation.Operation.Priority;
 import java.util.List;
 import java.util.Locale;
@@ -36,7 +37,7 @@ record ClientGauges(MetricRegistry registry, RequestProcessor processor) {
                 (load, seconds) -> load.getQueueSeconds() / Math.max(1, load.getRequests()));
         registry.gauges(
                 "actd_slowest_request_seconds", "Times of the slowest recent request.", List.of("phase"), series -> {
-                    var report = processor.activity().report(0);
+                    var report = ActivityListener.activityOf(processor).report(0);
                     if (report.getSlowestCount() == 0) return;
                     var slowest = report.getSlowest(0);
                     series.call(slowest.getSeconds(), "total");
@@ -49,7 +50,7 @@ record ClientGauges(MetricRegistry registry, RequestProcessor processor) {
 
     private void perClient(String name, String help, ToDoubleBiFunction<ClientLoad, Double> value) {
         registry.gauges(name, help, List.of("client"), series -> {
-            var report = processor.activity().report(MAX_CLIENTS);
+            var report = ActivityListener.activityOf(processor).report(MAX_CLIENTS);
             for (var load : report.getClientsList())
                 series.call(value.applyAsDouble(load, report.getSeconds()), load.getClient());
         });

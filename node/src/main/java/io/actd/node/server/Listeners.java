@@ -18,6 +18,7 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.LimitReporter;
 import io.actd.requests.RequestProcessor;
+import io.actd.requests.activity.ActivityListener;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -122,7 +123,7 @@ final class Listeners {
     RequestProcessor bindMember(MemberApi member) {
         var processor = ApiServer.processor(system, member, apiConfig, metrics.api());
         metrics.bindClients(processor);
-        member.events().history().bindActivity(processor.activity()::report);
+        member.events().history().bindActivity(ActivityListener.activityOf(processor)::report);
         endpoints = HttpEndpoints.withoutGateway(
                 processor,
                 apiConfig,

@@ -14,7 +14,6 @@ import io.actd.protocol.api.WatchResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Limit;
 import io.actd.requests.ResponseBody;
-import io.actd.requests.RoleLimits;
 import io.actd.requests.RpcException;
 import io.actd.requests.scheduler.Client;
 import io.actd.statemachine.operation.Operation;
@@ -101,7 +100,6 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
         private final AsyncCallback<Logic> onAccepted = createAsyncCallback(Logic::accepted);
         private final MemoryBudgets.Reservation memory = call.reserve(MemoryBudgets.Budget.WATCHERS, Limit.WATCHES);
 
-        private final RoleLimits.Watches quota = RoleLimits.forWatches(call);
         private @Nullable ActorRef<WatchStream.Command> stream;
         private int unacknowledged;
         /** True while a request waits until this member can validate the caller's token. */
@@ -147,7 +145,6 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
         @Override
         public void postStop() {
             memory.close();
-            quota.close();
             opened.thenAccept(ref -> ref.tell(WatchStream.Closed.INSTANCE));
         }
 
@@ -186,12 +183,17 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
 
         @Override
         public @Nullable RequestException admit(int watches) {
-            return quota.tryGrowTo(watches);
+            try {
+                call.observers().onWatchCount(watches);
+                return null;
+            } catch (RequestException rejected) {
+                return rejected;
+            }
         }
 
         @Override
         public void onCanceled(int watches) {
-            quota.shrinkTo(watches);
+            call.observers().onWatchCount(watches);
         }
 
         @Override

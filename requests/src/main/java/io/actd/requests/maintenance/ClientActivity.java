@@ -6,6 +6,7 @@ import io.actd.protocol.extension.ClientActivityRequest;
 import io.actd.protocol.extension.ClientActivityResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
+import io.actd.requests.activity.ActivityListener;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
@@ -38,7 +39,7 @@ public record ClientActivity(ClientActivityRequest request) implements Procedure
         long id = request.getMemberId();
         if (id == 0 || id == call.member().memberId())
             return CompletableFuture.completedFuture(
-                    withHeader(call.processor().activity().report(), call));
+                    withHeader(ActivityListener.activityOf(call.processor()).report(), call));
         EtcdError.MEMBER_NOT_FOUND.throwIf(call.member().state().members().find(id) == null);
         return call.member().reports().observe(id).thenApply(seen -> {
             EtcdError.NO_REPORT.throwIf(!seen.hasResponded());

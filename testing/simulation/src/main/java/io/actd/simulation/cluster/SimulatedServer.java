@@ -12,6 +12,7 @@ import io.actd.requests.RequestMetrics;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RequestSettings;
 import io.actd.requests.ResponseBody;
+import io.actd.requests.RoleLimits;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.scheduler.Requester;
@@ -63,7 +64,12 @@ public final class SimulatedServer {
                 AuthConfig.DEFAULTS,
                 new PlainPasswords());
         this.processor = new RequestProcessor(
-                Adapter.toTyped(materializer.system()), member, settings, new RequestMetrics() {}, null);
+                Adapter.toTyped(materializer.system()),
+                member,
+                settings,
+                new RequestMetrics() {},
+                Stream.concat(Stream.of(new RoleLimits()), extensions.callListeners().stream())
+                        .toList());
     }
 
     /** Returns the process of the member. */

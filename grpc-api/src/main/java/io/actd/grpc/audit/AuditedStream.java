@@ -1,10 +1,16 @@
-package io.actd.requests;
+package io.actd.grpc.audit;
 
 import com.google.protobuf.Message;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.requests.Call;
+import io.actd.requests.CallListener;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.ResponseBody;
+import io.actd.requests.RpcMethod;
 import java.util.Queue;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -13,27 +19,39 @@ import org.jspecify.annotations.Nullable;
  * a watch create request with the next response that has {@code created} set. When the stream closes, the first pending request gets its status;
  * later ones, which may have taken effect, count as cancelled.
  */
-final class AuditedStream implements Auditor.Entry {
+final class AuditedStream implements CallListener.Observer {
     private static final int SMALL_BYTES = 512;
 
     /** An entry retains its request; {@code bytes} is the size of that request. */
-    private record PendingRequest(Auditor.Entry entry, int bytes) {}
+    private record PendingRequest(AuditLog.Entry entry, int bytes) {}
 
     private final MemoryBudgets.Reservation memory;
     private final Queue<PendingRequest> pending = new ConcurrentLinkedQueue<>();
 
-    AuditedStream(MemoryBudgets.Share calls) {
-        this.memory = calls.reserve();
+    private final AuditLog log;
+    private final RpcMethod<?> method;
+    private final Call call;
+
+    AuditedStream(AuditLog log, RpcMethod<?> method, Call call) {
+        this.log = log;
+        this.method = method;
+        this.call = call;
+        this.memory = call.memory(MemoryBudgets.Budget.CALLS).reserve();
     }
 
-    /** @param entry null if the request is not recorded */
-    void onRequest(Auditor.@Nullable Entry entry, Message request) {
-        if (entry == null) return;
-        pending.add(new PendingRequest(entry, request.getSerializedSize()));
-        EtcdError.TOO_MANY_REQUESTS.throwIf(!resize(request.getSerializedSize()));
+    @Override
+    public @Nullable CompletionStage<?> onRequest(Message request) {
+        var entry = log.begin(method, method.operationOf(request, call.caller()), call);
+        if (entry != null) {
+            pending.add(new PendingRequest(entry, request.getSerializedSize()));
+            EtcdError.TOO_MANY_REQUESTS.throwIf(!resize(request.getSerializedSize()));
+        }
+        return log.admit(method, call);
     }
 
-    void onResponse(Message response) {
+    @Override
+    public void onResponse(ResponseBody body) {
+        var response = body.message();
         if (response instanceof WatchResponse watch) {
             if (!watch.getCreated()) return;
             var rejected = new GrpcStatus(GrpcStatus.CANCELLED, watch.getCancelReason());
@@ -56,7 +74,7 @@ final class AuditedStream implements Auditor.Entry {
     }
 
     @Override
-    public void complete(GrpcStatus status, @Nullable Message none) {
+    public void onEnd(GrpcStatus status) {
         memory.close();
         for (var request = pending.poll(); request != null; request = pending.poll()) {
             request.entry().complete(status, null);

@@ -1,68 +1,70 @@
-package io.actd.requests;
+package io.actd.requests.activity;
 
 import com.google.protobuf.ByteString;
-import io.actd.protocol.EtcdError;
+import com.google.protobuf.Message;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.extension.SlowRequest;
+import io.actd.requests.Call;
+import io.actd.requests.CallListener;
 import io.actd.requests.CallTimes.Phase;
-import io.actd.requests.activity.ClientCounters;
-import io.actd.requests.activity.RecentActivity;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.ResponseBody;
+import io.actd.requests.RpcMethod;
 import io.actd.statemachine.operation.Operation;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records a client's call in the {@link RecentActivity}: a unary call when it ends, and a stream with each message. Like
  * {@link CallTimes} it takes no lock, so a call that fails while it sends a message may be counted inexactly.
  */
-final class CallMeter {
+final class CallMeter implements CallListener.Observer {
     private static final int MAX_KEY_BYTES = 128;
 
     private final RecentActivity activity;
     private final RpcMethod<?> method;
     private final Call call;
     private final boolean isStream;
-    private final long startNanos;
 
     private boolean requestRecorded;
     private long unaryResponseBytes;
     private long recordedQueueNanos;
     private long recordedBusyNanos;
 
-    CallMeter(RpcMethod<?> method, Call call) {
-        this.activity = call.processor().activity();
+    CallMeter(RecentActivity activity, RpcMethod<?> method, Call call) {
+        this.activity = activity;
         this.method = method;
         this.call = call;
         this.isStream = method.descriptor().isServerStreaming();
-        long queuedNanos = call.caller().origin().queuedNanos();
-        this.startNanos = activity.nanoTime() - queuedNanos;
-        if (queuedNanos > 0) call.onDequeued(queuedNanos);
     }
 
-    void onStreamRequest(long bytes) {
+    @Override
+    public @Nullable CompletionStage<?> onRequest(Message request) {
         requestRecorded = true;
-        activity.of(call.client(), activity.nanoTime()).addRequest(bytes);
+        activity.of(call.client(), activity.nanoTime()).addRequest(request.getSerializedSize());
+        return null;
     }
 
-    void onResponse(long bytes) {
+    @Override
+    public void onResponse(ResponseBody response) {
+        long bytes = response.sizeBytes();
         if (isStream) addResponse(activity.of(call.client(), activity.nanoTime()), bytes);
         else unaryResponseBytes = bytes;
     }
 
-    void onEnd(GrpcStatus status) {
+    @Override
+    public void onEnd(GrpcStatus status) {
         long now = activity.nanoTime();
         var counters = activity.of(call.client(), now);
-        if (!requestRecorded) counters.addRequest(call.operation.request().getSerializedSize());
+        if (!requestRecorded) counters.addRequest(call.operation().request().getSerializedSize());
         addResponse(counters, unaryResponseBytes);
-        if (status.code() == GrpcStatus.RESOURCE_EXHAUSTED
-                || status.message().equals(EtcdError.TOO_MANY_REQUESTS.text())) {
-            counters.addRejection();
-            call.processor().metrics().recordRejection(call.policy.priority());
-        }
+        if (status.isRejection()) counters.addRejection();
         // A status call may wait for peers that are down.
-        boolean waitsByDesign = isStream || call.blocking || call.policy.priority() == Operation.Priority.STATUS;
-        if (!waitsByDesign) activity.addDuration(call.client(), startNanos, now, () -> details(status));
+        boolean waitsByDesign = isStream || call.isBlocking() || call.policy().priority() == Operation.Priority.STATUS;
+        if (!waitsByDesign) activity.addDuration(call.client(), call.startNanos(), now, () -> details(status));
     }
 
     /** A bulk command occupies the applier, while other commands mostly wait for disks and peers. */
@@ -70,7 +72,7 @@ final class CallMeter {
         var times = call.times();
         long queueNanos = times.nanos(Phase.QUEUE);
         long busyNanos = times.nanos(Phase.READ)
-                + (call.policy.priority() == Operation.Priority.BULK ? times.nanos(Phase.LOG) : 0);
+                + (call.policy().priority() == Operation.Priority.BULK ? times.nanos(Phase.LOG) : 0);
         counters.addResponse(bytes, queueNanos - recordedQueueNanos, busyNanos - recordedBusyNanos);
         recordedQueueNanos = queueNanos;
         recordedBusyNanos = busyNanos;
@@ -78,7 +80,7 @@ final class CallMeter {
 
     private SlowRequest.Builder details(GrpcStatus status) {
         var key =
-                switch (call.operation.request()) {
+                switch (call.operation().request()) {
                     case RangeRequest range -> range.getKey();
                     case PutRequest put -> put.getKey();
                     case DeleteRangeRequest delete -> delete.getKey();
