@@ -28,9 +28,14 @@ public final class ExtensionServer {
     /** @param flags override the defaults of the extensions, and must include the flags of the core that they read */
     public static TestServer start(
             Path dir, TestServer.Options options, Map<String, String> flags, Extension... extensions) throws Exception {
-        var values = new MapFlags(defaults(extensions), flags);
+        return start(dir, options, new MapFlags(defaults(extensions), flags), List.of(extensions));
+    }
+
+    /** For the tests of {@code node}, which know all flags. */
+    public static TestServer start(Path dir, TestServer.Options options, Flags values, List<Extension> extensions)
+            throws Exception {
         for (var extension : extensions) extension.validate(values);
-        var setup = MemberSetup.of(List.of(extensions), values, new MetricRegistry(), options.environment);
+        var setup = MemberSetup.of(extensions, values, new MetricRegistry(), options.environment);
         options.api.extensions = setup.forApi();
         options.extensions = setup.forMember();
         var server = TestServer.start(dir, options);

@@ -1,5 +1,7 @@
 package io.actd.grpc;
 
+import static io.actd.grpc.TestCalls.login;
+import static io.actd.grpc.TestCalls.with;
 import static io.actd.grpc.TestServer.bytes;
 import static io.actd.grpc.TestServer.errorOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,7 +20,6 @@ import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthUserAddRequest;
 import io.actd.protocol.api.AuthUserGrantRoleRequest;
 import io.actd.protocol.api.AuthUserRevokeRoleRequest;
-import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
@@ -30,9 +31,6 @@ import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.UndoRequest;
 import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -61,12 +59,6 @@ class RequestIdsTest {
 
     private static String newId() {
         return System.currentTimeMillis() + "-" + server.member().nextRequestId();
-    }
-
-    static Channel with(Channel channel, String name, String value) {
-        var metadata = new Metadata();
-        metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
-        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(metadata));
     }
 
     private static Channel withId(String id) {
@@ -188,14 +180,6 @@ class RequestIdsTest {
         } finally {
             admin.authDisable(AuthDisableRequest.getDefaultInstance());
         }
-    }
-
-    static Channel login(Channel channel, String user) {
-        var request = AuthenticateRequest.newBuilder().setName(user).setPassword("pw");
-        return with(
-                channel,
-                "token",
-                AuthGrpc.newBlockingStub(channel).authenticate(request.build()).getToken());
     }
 
     @Test

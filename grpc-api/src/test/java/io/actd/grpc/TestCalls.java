@@ -2,6 +2,8 @@ package io.actd.grpc;
 
 import static io.actd.grpc.TestServer.bytes;
 
+import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.CompactionResponse;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -14,9 +16,29 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 
 /** Shorthands for the most common calls. */
 public record TestCalls(TestServer server) {
+    /** Returns a channel that adds this metadata to every call. */
+    public static Channel with(Channel channel, String name, String value) {
+        var metadata = new Metadata();
+        metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(metadata));
+    }
+
+    /** Returns a channel that calls as this user, whose password must be "pw". */
+    public static Channel login(Channel channel, String user) {
+        var request = AuthenticateRequest.newBuilder().setName(user).setPassword("pw");
+        return with(
+                channel,
+                "token",
+                AuthGrpc.newBlockingStub(channel).authenticate(request.build()).getToken());
+    }
+
     public PutResponse put(String key, String value) {
         return put(PutRequest.newBuilder()
                 .setKey(bytes(key))

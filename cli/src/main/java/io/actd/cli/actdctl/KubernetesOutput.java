@@ -3,7 +3,7 @@ package io.actd.cli.actdctl;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.google.protobuf.ByteString;
-import io.actd.persistence.kubernetes.KubernetesDecoder;
+import io.actd.extensions.inspection.kubernetes.KubernetesDecoder;
 import io.actd.protocol.extension.DecodeOptions;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.HexFormat;

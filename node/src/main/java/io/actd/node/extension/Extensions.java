@@ -2,6 +2,7 @@ package io.actd.node.extension;
 
 import io.actd.extensions.Extension;
 import io.actd.extensions.console.ConsoleExtension;
+import io.actd.extensions.inspection.InspectionExtension;
 import io.actd.extensions.plainhttp.PlainHttpExtension;
 import io.actd.extensions.registry.RegistryExtension;
 import io.actd.statemachine.StateExtension;
@@ -16,7 +17,7 @@ public final class Extensions {
             // These observe the member and its calls.
 
             // These only serve clients.
-            new RegistryExtension(), new PlainHttpExtension(), new ConsoleExtension());
+            new InspectionExtension(), new RegistryExtension(), new PlainHttpExtension(), new ConsoleExtension());
 
     private Extensions() {}
 

@@ -7,8 +7,6 @@ import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.extension.SearchRequest;
-import io.actd.protocol.extension.SearchResponse;
 import io.actd.protocol.extension.UsageRequest;
 import io.actd.protocol.extension.UsageResponse;
 import io.actd.protocol.mvcc.KeyValue;
@@ -380,18 +378,6 @@ public final class MvccStore {
     public UsageResponse.Builder usage(UsageRequest request, BooleanSupplier expired) {
         long compacted = compactedRevision;
         return new UsageScan(index, request, compacted, recentWrites.window(compacted), expired).run();
-    }
-
-    /**
-     * Returns one page of a search, without a header. Blocking I/O if the request includes values.
-     *
-     * @param atRevision not above {@link #revision}
-     * @param memory grows while a large Kubernetes object is decoded
-     * @throws ReadCompactedException if the revision was compacted before the page was complete
-     */
-    public SearchResponse.Builder search(SearchRequest request, long atRevision, MemoryBudgets.Reservation memory) {
-        var txn = optimisticRead(atRevision);
-        return txn.validated(new KeySearch(txn, request, memory).run());
     }
 
     /** Returns a reader for the past changes of a range. Does no I/O. */

@@ -42,6 +42,11 @@ public final class ReadTxn implements AutoCloseable {
         return new PagedRange(this, range, revision, descending);
     }
 
+    /** Returns a cursor over the keys of a range at the revision for which this transaction was opened. Reads nothing yet. */
+    public KeyCursor keys(KeyRange range) {
+        return new KeyCursor(this, range);
+    }
+
     /** Returns a key-value at the oldest revision, or null if the key is absent. Blocking I/O. */
     @Nullable
     KeyValue get(ByteString key) {

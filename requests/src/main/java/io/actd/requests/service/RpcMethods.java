@@ -50,16 +50,13 @@ import io.actd.protocol.election.ResignRequest;
 import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ClientActivityRequest;
 import io.actd.protocol.extension.ClusterStatusRequest;
-import io.actd.protocol.extension.DecodeRequest;
 import io.actd.protocol.extension.DiagnoseRequest;
-import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.MemberDrainRequest;
 import io.actd.protocol.extension.MembershipSetRequest;
 import io.actd.protocol.extension.QuotaListRequest;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.RevisionAtRequest;
-import io.actd.protocol.extension.SearchRequest;
 import io.actd.protocol.extension.StatusAuthenticateRequest;
 import io.actd.protocol.extension.TransferLeadershipRequest;
 import io.actd.protocol.extension.UndoRequest;
@@ -78,7 +75,6 @@ import io.actd.requests.cluster.StatusReport;
 import io.actd.requests.kv.RangeStream;
 import io.actd.requests.kv.WatchKeys;
 import io.actd.requests.lease.LeaseKeepAlive;
-import io.actd.requests.lease.LeaseList;
 import io.actd.requests.lease.LeaseQuery;
 import io.actd.requests.lock.ElectionLeader;
 import io.actd.requests.lock.Observe;
@@ -100,12 +96,10 @@ import io.actd.statemachine.history.Changes;
 import io.actd.statemachine.history.RevisionAt;
 import io.actd.statemachine.history.Undo;
 import io.actd.statemachine.history.UndoPreview;
-import io.actd.statemachine.kv.Decode;
 import io.actd.statemachine.kv.DeleteRange;
 import io.actd.statemachine.kv.Put;
 import io.actd.statemachine.kv.Range;
 import io.actd.statemachine.kv.ReadOnlyTxn;
-import io.actd.statemachine.kv.Search;
 import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.lease.LeaseRevoke;
@@ -223,10 +217,6 @@ public final class RpcMethods {
                 "Undo",
                 UndoRequest.getDefaultInstance(),
                 undo -> undo.getDryRun() ? new UndoPreview(undo) : new Undo(undo));
-        add("Search", SearchRequest.getDefaultInstance(), Search::new);
-        add("Decode", DecodeRequest.getDefaultInstance(), Decode::new);
-        add(RpcMethod.of("LeaseList", LeaseListRequest.getDefaultInstance(), LeaseList::new)
-                .at("/v3/actd/leases"));
         add("StatusAuthenticate", StatusAuthenticateRequest.getDefaultInstance(), StatusAuthenticate::new);
         add("Diagnose", DiagnoseRequest.getDefaultInstance(), Diagnose::new);
         add(RpcMethod.of("ClientActivity", ClientActivityRequest.getDefaultInstance(), ClientActivity::new)

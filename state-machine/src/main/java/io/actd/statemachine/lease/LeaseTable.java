@@ -8,6 +8,7 @@ import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.mvcc.PackedKeyMap;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.extension.LeaseInfo;
 import io.actd.protocol.lease.Lease;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.CommandQuota;
@@ -91,7 +92,7 @@ public final class LeaseTable implements LeaseView {
     }
 
     /** Returns the first {@code limit} leases that the filter accepts, in ascending order of their IDs. Visits all leases. */
-    List<LeaseInfo> first(long fromId, int limit, LongPredicate filter) {
+    public List<LeaseInfo> first(long fromId, int limit, LongPredicate filter) {
         var first = new TreeMap<Long, LeaseInfo>();
         for (LeaseInfo lease : leases.values()) {
             long id = lease.leaseId();

@@ -1,5 +1,6 @@
-package io.actd.requests.lease;
+package io.actd.extensions.inspection;
 
+import com.google.protobuf.ByteString;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
@@ -7,8 +8,6 @@ import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.LeaseListResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
-import io.actd.requests.Shared;
-import io.actd.statemachine.lease.LeasePage;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
@@ -21,15 +20,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Returns one page of the leases that the caller may read, from this member's state, with the leader's remaining TTLs. */
-public record LeaseList(LeaseListRequest request) implements Procedure {
+public record LeaseList(LeaseListRequest request, ByteString servicePrefix, Semaphore permits) implements Procedure {
     private static final Duration TTL_TIMEOUT = Duration.ofSeconds(1);
     private static final int BYTES_PER_PERMIT = 2048;
 
     /**
-     * Bounds the pages that wait for the leader: one permit for each lease and for each {@link #BYTES_PER_PERMIT}. Their
-     * requests share a queue with keep-alives.
+     * Bounds the pages that wait for the leader, because their requests share a queue with keep-alives. A page takes one permit for
+     * each lease, and one for each {@link #BYTES_PER_PERMIT} bytes.
      */
-    private static final Shared<Semaphore> PERMITS = new Shared<>(processor -> new Semaphore(4096));
+    static final int MAX_PERMITS = 4096;
 
     @Override
     public Policy policy() {
@@ -55,12 +54,10 @@ public record LeaseList(LeaseListRequest request) implements Procedure {
     @Override
     public CompletionStage<LeaseListResponse> execute(Call call) {
         var member = call.member();
-        var servicePrefix = call.processor().settings().servicePrefix();
         var page = member.state().read(state -> LeasePage.read(request, state, call.permissions(), servicePrefix));
-        int permits = page.getLeasesCount() + page.getSerializedSize() / BYTES_PER_PERMIT;
-        if (page.getLeasesCount() == 0
-                || !member.status().hasLeader()
-                || !PERMITS.get(call).tryAcquire(permits)) return CompletableFuture.completedFuture(page);
+        int needed = page.getLeasesCount() + page.getSerializedSize() / BYTES_PER_PERMIT;
+        if (page.getLeasesCount() == 0 || !member.status().hasLeader() || !permits.tryAcquire(needed))
+            return CompletableFuture.completedFuture(page);
         var ttls = new ConcurrentHashMap<Long, Long>();
         var missing = new AtomicInteger(page.getLeasesCount());
         var answered = new CompletableFuture<Boolean>();
@@ -70,7 +67,7 @@ public record LeaseList(LeaseListRequest request) implements Procedure {
                 if (outcome instanceof Outcome.Success(LeaseTimeToLiveResponse ttl))
                     ttls.put(lease.getID(), ttl.getTTL());
                 if (missing.decrementAndGet() > 0) return;
-                PERMITS.get(call).release(permits);
+                permits.release(needed);
                 answered.complete(true);
             });
         }

@@ -1,4 +1,4 @@
-package io.actd.statemachine;
+package io.actd.extensions.inspection;
 
 import static io.actd.statemachine.TestRequests.bytes;
 import static io.actd.statemachine.TestRequests.put;
@@ -13,7 +13,7 @@ import io.actd.protocol.extension.HeldLock;
 import io.actd.protocol.extension.LeaseInfo;
 import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.LeaseListResponse;
-import io.actd.statemachine.lease.LeasePage;
+import io.actd.statemachine.StateMachineFixture;
 import io.actd.statemachine.testkit.Operations;
 import java.util.ArrayList;
 import java.util.List;

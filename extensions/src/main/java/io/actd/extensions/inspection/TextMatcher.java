@@ -1,17 +1,17 @@
-package io.actd.persistence.mvcc;
+package io.actd.extensions.inspection;
 
 /**
  * Finds a text in bytes, ignoring the case of ASCII letters. It uses the algorithm of Knuth, Morris and Pratt, so the time is
  * linear for any input.
  */
-public final class TextMatcher {
+final class TextMatcher {
     private final byte[] text;
 
     /** For each length of a partial match, the length of its longest proper suffix that also starts the text. */
     private final int[] fallback;
 
     /** The empty text occurs everywhere. */
-    public TextMatcher(byte[] wanted) {
+    TextMatcher(byte[] wanted) {
         text = new byte[wanted.length];
         fallback = new int[wanted.length + 1];
         for (int i = 0; i < text.length; i++) {
@@ -21,7 +21,7 @@ public final class TextMatcher {
     }
 
     /** Returns whether the bytes contain the text. */
-    public boolean occursIn(byte[] bytes) {
+    boolean occursIn(byte[] bytes) {
         int matched = 0;
         for (int i = 0; i < bytes.length && matched < text.length; i++) matched = advance(matched, lowerCase(bytes[i]));
         return matched == text.length;

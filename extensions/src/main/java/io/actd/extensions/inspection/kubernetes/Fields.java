@@ -1,4 +1,4 @@
-package io.actd.persistence.kubernetes;
+package io.actd.extensions.inspection.kubernetes;
 
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

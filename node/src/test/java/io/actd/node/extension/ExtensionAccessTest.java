@@ -1,4 +1,4 @@
-package io.actd.grpc;
+package io.actd.node.extension;
 
 import static io.actd.grpc.TestServer.bytes;
 import static io.actd.grpc.TestServer.errorOf;
@@ -8,6 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.extensions.ExtensionServer;
+import io.actd.grpc.TestCalls;
+import io.actd.grpc.TestServer;
+import io.actd.node.flag.FlagTable;
+import io.actd.node.flag.FlagValues;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthGrpc;
@@ -67,7 +72,7 @@ class ExtensionAccessTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        server = TestServer.start(dir);
+        server = ExtensionServer.start(dir, new TestServer.Options(), new FlagValues(FlagTable.load()), Extensions.ALL);
         server.awaitFeatures();
         lease(1, "bob/secret");
         lease(2, "ann/lock/2");
@@ -102,8 +107,8 @@ class ExtensionAccessTest {
                     .build());
         }
         auth.authEnable(AuthEnableRequest.getDefaultInstance());
-        root = RequestIdsTest.login(server.channel(), "root");
-        ann = RequestIdsTest.login(server.channel(), "ann");
+        root = TestCalls.login(server.channel(), "root");
+        ann = TestCalls.login(server.channel(), "ann");
     }
 
     @AfterAll
@@ -269,7 +274,7 @@ class ExtensionAccessTest {
     }
 
     private static long put(Channel user, String key, String option, String value) {
-        return KVGrpc.newBlockingStub(RequestIdsTest.with(user, option, value))
+        return KVGrpc.newBlockingStub(TestCalls.with(user, option, value))
                 .put(PutRequest.newBuilder().setKey(bytes(key)).build())
                 .getHeader()
                 .getRevision();

@@ -1,7 +1,7 @@
-package io.actd.statemachine.kv;
+package io.actd.extensions.inspection;
 
+import io.actd.extensions.inspection.kubernetes.KubernetesDecoder;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.kubernetes.KubernetesDecoder;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.extension.DecodeRequest;

@@ -1,4 +1,4 @@
-package io.actd.persistence.kubernetes;
+package io.actd.extensions.inspection.kubernetes;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static io.actd.testkit.StoredObjects.deployment;

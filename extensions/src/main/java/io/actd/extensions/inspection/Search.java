@@ -1,4 +1,4 @@
-package io.actd.statemachine.kv;
+package io.actd.extensions.inspection;
 
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.KeyRange;
@@ -11,7 +11,7 @@ import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 
 /** Returns one page of the keys under a prefix that contain a text. */
-public record Search(SearchRequest request) implements Query.WithWorkingMemory {
+record Search(SearchRequest request) implements Query.WithWorkingMemory {
     private static final int MAX_TEXT_BYTES = 1024;
 
     @Override
@@ -42,7 +42,8 @@ public record Search(SearchRequest request) implements Query.WithWorkingMemory {
     @Override
     public Result read(State state, Permissions caller, MemoryBudgets.Reservation memory) {
         var header = state.header();
-        return Result.of(
-                state.store().search(request, header.getRevision(), memory).setHeader(header));
+        return Result.of(new KeySearch(state.store().optimisticRead(header.getRevision()), request, memory)
+                .run()
+                .setHeader(header));
     }
 }

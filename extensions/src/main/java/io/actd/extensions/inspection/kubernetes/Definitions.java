@@ -1,4 +1,4 @@
-package io.actd.persistence.kubernetes;
+package io.actd.extensions.inspection.kubernetes;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 
 /**
- * The protobuf messages of Kubernetes 1.37.2, as {@code persistence/src/generator} writes them. They are loaded when the
+ * The protobuf messages of Kubernetes 1.37.2, as {@code extensions/src/generator} writes them. They are loaded when the
  * first protobuf value is decoded, and never change afterwards.
  */
 final class Definitions {

@@ -1,4 +1,4 @@
-package io.actd.persistence.kubernetes;
+package io.actd.extensions.inspection.kubernetes;
 
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;

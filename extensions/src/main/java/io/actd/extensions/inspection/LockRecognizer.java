@@ -1,4 +1,4 @@
-package io.actd.statemachine.lease;
+package io.actd.extensions.inspection;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;

@@ -1,15 +1,16 @@
-package io.actd.statemachine.lease;
+package io.actd.extensions.inspection;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.TextMatcher;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.LeaseInfo;
 import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.LeaseListResponse;
+import io.actd.statemachine.lease.LeaseTable;
+import io.actd.statemachine.lease.LeaseView;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import java.math.BigInteger;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Users other than root see a lease only if it has keys and they may read all of them. The page token is the ID of the next
  * lease whose first key they may read, which a Range would also tell them.
  */
-public final class LeasePage {
+final class LeasePage {
     private static final int DEFAULT_LIMIT = 100;
     private static final int MAX_LIMIT = 500;
 
@@ -72,7 +73,7 @@ public final class LeasePage {
     }
 
     /** Rejects a malformed request. */
-    public static void validate(LeaseListRequest request) {
+    static void validate(LeaseListRequest request) {
         int tokenBytes = request.getPageToken().size();
         EtcdError.INVALID_REQUEST.throwIf(request.getLimit() < 0, "limit is negative");
         EtcdError.INVALID_REQUEST.throwIf(
@@ -81,8 +82,7 @@ public final class LeasePage {
     }
 
     /** Returns the page for a valid request. Every remaining TTL is -1. Blocking I/O. */
-    public static LeaseListResponse read(
-            LeaseListRequest request, State state, Permissions caller, ByteString servicePrefix) {
+    static LeaseListResponse read(LeaseListRequest request, State state, Permissions caller, ByteString servicePrefix) {
         var header = state.header();
         return new LeasePage(state, caller, servicePrefix, request.getFilter())
                 .read(request)

@@ -1,6 +1,6 @@
 /**
  * Turns the values that kube-apiserver stores into YAML, for the Decode and Search methods and for {@code actdctl}.
- * Start at {@link io.actd.persistence.kubernetes.KubernetesDecoder}.
+ * Start at {@link io.actd.extensions.inspection.kubernetes.KubernetesDecoder}.
  *
  * <pre>
  *   protobuf   → ProtobufReader ┐
@@ -11,6 +11,6 @@
  * each step is charged to a {@code DecodingBudget}.
  */
 @NullMarked
-package io.actd.persistence.kubernetes;
+package io.actd.extensions.inspection.kubernetes;
 
 import org.jspecify.annotations.NullMarked;

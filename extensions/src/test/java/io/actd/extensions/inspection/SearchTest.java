@@ -1,4 +1,4 @@
-package io.actd.statemachine;
+package io.actd.extensions.inspection;
 
 import static io.actd.statemachine.TestRequests.bytes;
 import static io.actd.statemachine.TestRequests.delete;
@@ -17,7 +17,7 @@ import io.actd.protocol.extension.SearchRequest;
 import io.actd.protocol.extension.SearchResponse;
 import io.actd.protocol.extension.UsageRequest;
 import io.actd.protocol.extension.UsageResponse;
-import io.actd.statemachine.kv.Search;
+import io.actd.statemachine.StateMachineFixture;
 import io.actd.statemachine.quota.Usage;
 import io.actd.statemachine.testkit.Operations;
 import io.actd.testkit.StoredObjects;
@@ -133,14 +133,16 @@ class SearchTest {
         var store = machine.state().store();
         machine.put("text", "x".repeat(1 << 20));
         for (int i = 0; i < 100; i++) machine.put(put("web" + i, "").setValue(StoredObjects.deployment(i, "web:1")));
-        store.search(request, store.revision(), memory);
+        new KeySearch(store.optimisticRead(store.revision()), request, memory).run();
         assertEquals(0, replies.usedBytes());
 
         machine.put(put("pod", "").setValue(StoredObjects.podWithEmptyContainers(200_000)));
         replies.acquire(replies.limitBytes());
-        assertThrows(RequestException.class, () -> store.search(request, store.revision(), memory));
+        assertThrows(
+                RequestException.class,
+                () -> new KeySearch(store.optimisticRead(store.revision()), request, memory).run());
         replies.release(replies.limitBytes());
-        store.search(request, store.revision(), memory);
+        new KeySearch(store.optimisticRead(store.revision()), request, memory).run();
         assertEquals(25 * (256 << 10), replies.usedBytes(), "half of the budget, in whole steps");
     }
 
@@ -159,9 +161,11 @@ class SearchTest {
         machine.put("a", "2");
         machine.compact(3);
         machine.removeCompacted();
-        assertThrows(ReadCompactedException.class, () -> machine.state()
-                .store()
-                .search(search("", "a").build(), 2, MemoryBudgets.unlimited().reserve()));
+        assertThrows(ReadCompactedException.class, () -> new KeySearch(
+                        machine.state().store().optimisticRead(2),
+                        search("", "a").build(),
+                        MemoryBudgets.unlimited().reserve())
+                .run());
     }
 
     @Test

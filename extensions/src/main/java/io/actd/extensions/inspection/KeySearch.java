@@ -1,8 +1,12 @@
-package io.actd.persistence.mvcc;
+package io.actd.extensions.inspection;
 
 import com.google.protobuf.ByteString;
+import io.actd.extensions.inspection.kubernetes.KubernetesDecoder;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.kubernetes.KubernetesDecoder;
+import io.actd.persistence.mvcc.KeyCursor;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.ReadTxn;
 import io.actd.protocol.extension.DecodeOptions;
 import io.actd.protocol.extension.DecodedValue;
 import io.actd.protocol.extension.SearchRequest;
@@ -32,19 +36,20 @@ final class KeySearch {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Candidate(byte[] key, boolean matches) {}
 
-    private final ReadTxn txn;
+    private final KeyCursor keys;
     private final SearchRequest request;
     private final long limit;
     private final TextMatcher text;
     private final KubernetesDecoder decoder;
     private final SearchResponse.Builder response = SearchResponse.newBuilder();
     private final List<Candidate> candidates = new ArrayList<>();
-    private RangeSelection values = new RangeSelection();
     private long candidateBytes;
     private long responseBytes;
 
     KeySearch(ReadTxn txn, SearchRequest request, MemoryBudgets.Reservation memory) {
-        this.txn = txn;
+        var range = KeyRange.ofPrefix(request.getPrefix());
+        this.keys =
+                txn.keys(request.getPageToken().isEmpty() ? range : KeyRange.of(request.getPageToken(), range.end()));
         this.request = request;
         this.decoder = new KubernetesDecoder(DecodeOptions.getDefaultInstance(), memory);
         this.limit = request.getLimit() == 0 ? DEFAULT_LIMIT : Math.min(request.getLimit(), MAX_LIMIT);
@@ -53,11 +58,8 @@ final class KeySearch {
 
     /** The page token is the first key that the page has not dealt with. */
     SearchResponse.Builder run() {
-        var range = KeyRange.ofPrefix(request.getPrefix());
-        if (!request.getPageToken().isEmpty()) range = KeyRange.of(request.getPageToken(), range.end());
-        var present = ReadRevision.of(txn.oldestRevision);
         long work = 0;
-        for (var keys = txn.store.index.slice(range).ascending(); keys.next(); ) {
+        while (keys.next()) {
             var key = keys.key();
             if (candidateBytes >= MAX_BYTES && !addCandidates()) return response;
             if (work >= MAX_WORK_BYTES) {
@@ -65,13 +67,11 @@ final class KeySearch {
                 break;
             }
             work += KEY_WORK_BYTES + key.length;
-            var history = keys.history();
-            int at = present.liveIn(history);
-            if (at < 0) continue;
+            if (!keys.exists()) continue;
             boolean matches = text.occursIn(key);
             if (!matches && !request.getValues()) continue;
-            long bytes = MvccStore.MIN_KEY_COST_BYTES + (long) (matches ? key.length : history.recordBytes(at));
-            if (!matches) values.add(history, at);
+            long bytes = MvccStore.MIN_KEY_COST_BYTES + (matches ? key.length : keys.recordBytes());
+            if (!matches) keys.select();
             candidates.add(new Candidate(key, matches));
             candidateBytes += bytes;
             work += bytes;
@@ -82,7 +82,7 @@ final class KeySearch {
 
     /** Moves the matching candidates to the response. Returns false if the page ends before the last one. */
     private boolean addCandidates() {
-        var next = txn.fetch(values).iterator();
+        var next = keys.readSelected().iterator();
         for (var candidate : candidates) {
             if (decoder.workBytes() >= MAX_DECODING_BYTES) {
                 response.setNextPageToken(ByteString.copyFrom(candidate.key));
@@ -98,7 +98,6 @@ final class KeySearch {
             response.addKeys(key);
         }
         candidates.clear();
-        values = new RangeSelection();
         candidateBytes = 0;
         return true;
     }

@@ -1,4 +1,4 @@
-// Writes the Kubernetes message definitions that io.actd.persistence.kubernetes.Definitions reads. It needs protoc on the PATH:
+// Writes the Kubernetes message definitions that io.actd.extensions.inspection.kubernetes.Definitions reads. It needs protoc on the PATH:
 //
 //	go run . v0.37.2
 //
@@ -28,7 +28,7 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 )
 
-const output = "../main/resources/io/actd/persistence/kubernetes/definitions.binpb.gz"
+const output = "../main/resources/io/actd/extensions/inspection/kubernetes/definitions.binpb.gz"
 
 var modules = []string{"k8s.io/api", "k8s.io/apimachinery", "k8s.io/apiextensions-apiserver", "k8s.io/kube-aggregator"}
 

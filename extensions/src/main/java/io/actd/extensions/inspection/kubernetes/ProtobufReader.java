@@ -1,4 +1,4 @@
-package io.actd.persistence.kubernetes;
+package io.actd.extensions.inspection.kubernetes;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.google.protobuf.ByteString;
@@ -6,9 +6,9 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
-import io.actd.persistence.kubernetes.Definitions.Field;
-import io.actd.persistence.kubernetes.Definitions.JsonOption;
-import io.actd.persistence.kubernetes.Definitions.MessageType;
+import io.actd.extensions.inspection.kubernetes.Definitions.Field;
+import io.actd.extensions.inspection.kubernetes.Definitions.JsonOption;
+import io.actd.extensions.inspection.kubernetes.Definitions.MessageType;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.actd.persistence.kubernetes;
+package io.actd.extensions.inspection.kubernetes;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;

@@ -1,0 +1,29 @@
+package io.actd.extensions.inspection;
+
+import com.google.protobuf.ByteString;
+import io.actd.extensions.Extension;
+import io.actd.extensions.MemberSetup;
+import io.actd.protocol.extension.DecodeRequest;
+import io.actd.protocol.extension.LeaseListRequest;
+import io.actd.protocol.extension.SearchRequest;
+import io.actd.requests.RpcMethod;
+import java.util.concurrent.Semaphore;
+
+/** Serves {@code Search}, {@code Decode} and {@code LeaseList}. */
+public final class InspectionExtension implements Extension {
+    @Override
+    public void setUp(MemberSetup setup) {
+        var flags = setup.flags();
+        // The keys of service instances look like the waiters of a lock, so the list has to know where they are.
+        var servicePrefix = ByteString.copyFromUtf8(
+                flags.isDeclared("service-prefix") ? flags.text("service-prefix") : "/services/");
+        var permits = new Semaphore(LeaseList.MAX_PERMITS);
+        setup.addMethod(RpcMethod.of("Search", SearchRequest.getDefaultInstance(), Search::new));
+        setup.addMethod(RpcMethod.of("Decode", DecodeRequest.getDefaultInstance(), Decode::new));
+        setup.addMethod(RpcMethod.of(
+                        "LeaseList",
+                        LeaseListRequest.getDefaultInstance(),
+                        request -> new LeaseList(request, servicePrefix, permits))
+                .at("/v3/actd/leases"));
+    }
+}
