@@ -27,17 +27,21 @@ import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation.Result;
+import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.quota.Capacity;
 import io.actd.statemachine.quota.QuotaTable;
 import io.actd.statemachine.range.ResponseHeaders;
 import java.nio.BufferUnderflowException;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +68,10 @@ final class AppliedState implements State {
     /** See {@link StateMachine#appliedRevision}. */
     volatile long appliedRevision;
 
+    /** The tables of the extensions, in the order of the extensions. */
+    final List<Table> extensionTables = new ArrayList<>();
+
+    private final List<ApplyStep> steps = new ArrayList<>();
     private final Map<Class<?>, Object> tables = new HashMap<>();
     private final ResponseHeaders headers;
     private final Clock clock;
@@ -83,6 +91,7 @@ final class AppliedState implements State {
     }
 
     private AppliedState(BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
+        requireKnownBuckets(backend, options);
         this.backend = backend;
         this.headers = headers;
         this.clock = environment.clock();
@@ -103,6 +112,28 @@ final class AppliedState implements State {
         this.requests = new RequestDeduplicator(RequestTable.load(backend, cluster::allows), store, auth, headers);
         this.corrupt = backend.get(Bucket.META, CORRUPT) != null;
         for (var table : List.of(leases, quotas, times, cluster, alarms, auth)) tables.put(table.getClass(), table);
+        for (var extension : options.extensions()) {
+            var table = extension.load(new StateExtension.Source(backend, this, options, environment));
+            tables.put(table.getClass(), table);
+            extensionTables.add(table);
+            steps.addAll(extension.applySteps());
+        }
+    }
+
+    /** A member that ignored the records of an extension would apply commands differently from the members that have it. */
+    private static void requireKnownBuckets(BufferedBackend backend, Options options) {
+        var unknown = EnumSet.allOf(Bucket.class);
+        for (var known : NamedBucket.all(options.extensions())) {
+            if (!unknown.remove(known.bucket()))
+                throw new IllegalStateException("two extensions use " + known.bucket());
+        }
+        for (var bucket : unknown) {
+            try (var records = backend.scan(bucket, new byte[0], null)) {
+                if (records.next())
+                    throw new IllegalStateException("the store has records in bucket " + bucket.number()
+                            + ", which belongs to an extension that this build of actd lacks");
+            }
+        }
     }
 
     /**
@@ -119,10 +150,36 @@ final class AppliedState implements State {
         var caller = new AuthChecks(auth.current(), () -> user, leases, AuthChecks.Mode.FULL);
         if (auth.current().enabled()) command.authorize(caller, this);
         var limited = quotas.limit(this, entry);
-        Supplier<Result> execution = () -> apply(command.evaluate(limited, caller));
+        Supplier<Result> execution =
+                () -> applyFrom(0, entry, passed -> apply(evaluate(command, limited, passed, caller)));
         return hasId
                 ? requests.execute(entry, alarm, limited.commandQuota().maxRequestIdBytes(), execution)
                 : execution.get();
+    }
+
+    /** Runs the steps from this position on, each around the next, and the command inside the last. */
+    private Result applyFrom(int step, InternalRaftRequest entry, Function<InternalRaftRequest, Result> command) {
+        if (step == steps.size()) return command.apply(entry);
+        return steps.get(step).apply(this, entry, passed -> applyFrom(step + 1, passed, command));
+    }
+
+    private Command.Effect evaluate(Command command, State limited, InternalRaftRequest entry, Permissions caller) {
+        var effect = command.evaluate(limited, caller);
+        for (var step : steps) effect = step.evaluate(this, entry, effect);
+        return effect;
+    }
+
+    /** Buffers what the tables have held back, and the applied index. Returns false if no entry was applied since the last call. */
+    boolean prepareFlush() {
+        times.writeIfChanged();
+        extensionTables.forEach(Table::beforeFlush);
+        return consistentIndex.writeIfAdvanced(backend);
+    }
+
+    private long extensionHeapBytes() {
+        long bytes = 0;
+        for (var table : extensionTables) bytes += table.heapBytes();
+        return bytes;
     }
 
     static Result apply(Command.Effect effect) {
@@ -160,7 +217,7 @@ final class AppliedState implements State {
 
     /** Makes the memory budgets measure this state. */
     void registerGauges(MemoryBudgets memory) {
-        memory.of(Budget.STATE).measureWith(() -> store.indexBytes() + leases.heapBytes());
+        memory.of(Budget.STATE).measureWith(() -> store.indexBytes() + leases.heapBytes() + extensionHeapBytes());
         memory.of(Budget.AUTH).measureWith(() -> auth.current().heapBytes() + alarms.heapBytes());
         memory.of(Budget.TOKENS).measureWith(auth.tokens()::heapBytes);
         memory.of(Budget.CACHE).measureWith(store::cacheBytes);

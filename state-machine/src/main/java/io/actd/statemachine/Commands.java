@@ -4,6 +4,7 @@ import com.google.common.base.CaseFormat;
 import com.google.common.collect.Maps;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RangeResponse;
+import io.actd.raft.Effect;
 import io.actd.statemachine.alarm.AlarmChange;
 import io.actd.statemachine.auth.AuthCommand;
 import io.actd.statemachine.auth.RoleCommands;
@@ -29,7 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes the command of a log entry (spec FM-38). The compiler requires a case for each command in {@code command.proto}. */
+/** Decodes the command of a log entry (spec FM-38). */
 public final class Commands {
     private static final Map<InternalRaftRequest.CommandCase, String> NAMES = Maps.immutableEnumMap(Maps.toMap(
             List.of(InternalRaftRequest.CommandCase.values()),
@@ -46,8 +47,8 @@ public final class Commands {
 
     private Commands() {}
 
-    /** Returns null if this version does not know the command, or another field of the entry. */
-    public static @Nullable Command decode(InternalRaftRequest entry) {
+    /** Returns null if neither the core nor an extension knows the command, or if the entry has a field of a later release. */
+    public static @Nullable Command decode(InternalRaftRequest entry, List<StateExtension> extensions) {
         if (!entry.getUnknownFields().asMap().isEmpty()) return null;
         return switch (entry.getCommandCase()) {
             case PUT -> new Put(entry.getPut(), entry.getPutOptions());
@@ -82,7 +83,12 @@ public final class Commands {
             case DOWNGRADE_INFO_SET -> new ClusterCommands.SetDowngrade(entry.getDowngradeInfoSet());
             case RANGE, AUTH_STATUS, AUTH_USER_GET, AUTH_USER_LIST, AUTH_ROLE_GET, AUTH_ROLE_LIST ->
                 new LoggedRead(entry);
-            case DOWNGRADE_VERSION_TEST, COMMAND_NOT_SET -> null;
+            default ->
+                extensions.stream()
+                        .map(extension -> extension.decode(entry))
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null);
         };
     }
 

@@ -1,4 +1,46 @@
 package io.actd.statemachine;
 
-/** What a feature adds to the replicated state. */
-public interface StateExtension {}
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.environment.Environment;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.State;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a feature adds to the replicated state: one {@link Table} in a bucket of its own, its commands, and its part in applying
+ * all commands. An instance has no state, because it serves every store in the process.
+ *
+ * <p>All members must have the same extensions, in the same order. A member refuses to open a store that has records in the
+ * bucket of an extension that it lacks, and it stops at a command that none of its extensions decodes.
+ */
+public interface StateExtension {
+    /**
+     * What a table is loaded from.
+     *
+     * @param state has the key-values, the tables of the core and those of the earlier extensions
+     */
+    record Source(BufferedBackend backend, State state, StateMachine.Options options, Environment environment) {}
+
+    /** Returns the bucket in which the table keeps its records. Snapshots, backups and restores include it. */
+    NamedBucket bucket();
+
+    /**
+     * Loads the table when a store is opened or received from the leader. {@link State#table} then finds it by its class.
+     * Blocking I/O.
+     *
+     * @throws IllegalStateException if a record is malformed
+     */
+    Table load(Source source);
+
+    /** Returns the command of a log entry, or null if it is not a command of this extension. */
+    default @Nullable Command decode(InternalRaftRequest entry) {
+        return null;
+    }
+
+    /** Returns the steps that decorate every command. The first step of the first extension is the outermost. */
+    default List<ApplyStep> applySteps() {
+        return List.of();
+    }
+}

@@ -52,10 +52,21 @@ public final class StateMachine implements AutoCloseable {
      * @param minLeaseTtlSeconds the minimum TTL of a lease (spec L-2)
      * @param maxLearners the maximum number of learners in the cluster (spec M-5)
      * @param version the version of this server
+     * @param extensions what the member has beyond the state of etcd
      */
-    public record Options(long quotaBytes, long minLeaseTtlSeconds, int maxLearners, ServerVersion version) {
-        /** No quota, leases of at least two seconds, one learner, and the version of this build. */
-        public static final Options DEFAULTS = new Options(0, 2, 1, ServerVersion.CURRENT);
+    public record Options(
+            long quotaBytes,
+            long minLeaseTtlSeconds,
+            int maxLearners,
+            ServerVersion version,
+            List<StateExtension> extensions) {
+        /** No quota, leases of at least two seconds, one learner, the version of this build, and no extensions. */
+        public static final Options DEFAULTS = new Options(0, 2, 1, ServerVersion.CURRENT, List.of());
+
+        /** Returns a copy with these extensions. */
+        public Options with(List<StateExtension> others) {
+            return new Options(quotaBytes, minLeaseTtlSeconds, maxLearners, version, others);
+        }
     }
 
     private final Environment environment;
@@ -82,7 +93,7 @@ public final class StateMachine implements AutoCloseable {
     /**
      * Loads the state from a backend and takes ownership of it. Blocking I/O.
      *
-     * @throws IllegalStateException if a record is malformed
+     * @throws IllegalStateException if a record is malformed, or belongs to an extension that this member lacks
      * @throws java.io.UncheckedIOException if a record cannot be read
      */
     public static StateMachine open(
@@ -197,7 +208,7 @@ public final class StateMachine implements AutoCloseable {
         var entry = v2Entry == null ? CommandPayload.requestOf(payload) : v2Entry.toV3();
         if (entry == null) return ApplyResult.NONE;
         var state = current;
-        var command = Commands.decode(entry);
+        var command = Commands.decode(entry, options.extensions());
         if (command == null) {
             var fields = new TreeSet<>(entry.getUnknownFields().asMap().keySet());
             for (var field : entry.getAllFields().keySet()) fields.add(field.getNumber());
@@ -212,6 +223,7 @@ public final class StateMachine implements AutoCloseable {
                 () -> state.execute(command, entry));
         state.times.record(entry.getUnixMillis(), revision, state.store.revision());
         if (result.compacted()) state.times.trim(state.store.compactedRevision());
+        for (var table : state.extensionTables) table.onApplied(entry);
         return result;
     }
 
@@ -247,8 +259,7 @@ public final class StateMachine implements AutoCloseable {
     /** Returns a flush batch with everything applied so far and the consistent index, or null if nothing is new. */
     public BufferedBackend.@Nullable Flush beginFlush() {
         var state = current;
-        state.times.writeIfChanged();
-        return state.consistentIndex.writeIfAdvanced(state.backend) ? state.backend.beginFlush() : null;
+        return state.prepareFlush() ? state.backend.beginFlush() : null;
     }
 
     /** Returns the current state. Do not keep it, and use {@link #read} for anything that reads records. */
@@ -302,6 +313,11 @@ public final class StateMachine implements AutoCloseable {
         return options.quotaBytes() > 0
                 && costBytes > 0
                 && current.backend.sizeBytes() + costBytes >= options.quotaBytes();
+    }
+
+    /** Returns the buckets that a snapshot file of this state has. */
+    public List<NamedBucket> buckets() {
+        return NamedBucket.all(options.extensions());
     }
 
     /** Returns the version of this member. */
@@ -386,8 +402,7 @@ public final class StateMachine implements AutoCloseable {
     @Override
     public void close() {
         var state = current;
-        state.times.writeIfChanged();
-        state.consistentIndex.writeIfAdvanced(state.backend);
+        state.prepareFlush();
         state.backend.close();
     }
 }

@@ -138,14 +138,14 @@ class AlarmTest {
         ask(AlarmAction.ACTIVATE, 99, AlarmType.NOSPACE);
         assertTrue(machine.state()
                         .alarms()
-                        .check(Commands.decode(command().setPut(put("b", "1")).build())
+                        .check(Commands.decode(command().setPut(put("b", "1")).build(), List.of())
                                 .policy()
                                 .blockedBy())
                 == EtcdError.NO_SPACE);
         ask(AlarmAction.ACTIVATE, 99, AlarmType.CORRUPT);
         assertFalse(machine.state()
                         .alarms()
-                        .check(Commands.decode(command().setPut(put("b", "1")).build())
+                        .check(Commands.decode(command().setPut(put("b", "1")).build(), List.of())
                                 .policy()
                                 .blockedBy())
                 == EtcdError.NO_SPACE);
@@ -194,7 +194,8 @@ class AlarmTest {
 
     @Test
     void quota_countsPutsAndGrants() { // spec MT-5, MT-6, L-19
-        try (var small = new StateMachineFixture(new StateMachine.Options(500, 2, 1, ServerVersion.CURRENT))) {
+        try (var small =
+                new StateMachineFixture(new StateMachine.Options(500, 2, 1, ServerVersion.CURRENT, List.of()))) {
             var state = small.state();
             assertNull(quotaError(state, command().setPut(put("k", "v")).build()));
             var big = put("k", "v".repeat(243));
@@ -224,7 +225,8 @@ class AlarmTest {
     }
 
     private static EtcdError quotaError(StateMachine state, InternalRaftRequest entry) {
-        return state.exceedsQuota(Commands.decode(entry).cost(state.current()).spaceBytes())
+        return state.exceedsQuota(
+                        Commands.decode(entry, List.of()).cost(state.current()).spaceBytes())
                 ? EtcdError.NO_SPACE
                 : null;
     }

@@ -169,6 +169,6 @@ class PutOptionsTest {
     }
 
     private Operation.Cost cost(InternalRaftRequest entry) {
-        return Commands.decode(entry).cost(machine.state().current());
+        return Commands.decode(entry, List.of()).cost(machine.state().current());
     }
 }

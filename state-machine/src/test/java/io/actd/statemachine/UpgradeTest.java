@@ -39,7 +39,8 @@ class UpgradeTest {
     }
 
     private StateMachineFixture machine(long minLeaseTtlSeconds, int maxLearners, ServerVersion version) {
-        var machine = new StateMachineFixture(new StateMachine.Options(0, minLeaseTtlSeconds, maxLearners, version));
+        var machine = new StateMachineFixture(
+                new StateMachine.Options(0, minLeaseTtlSeconds, maxLearners, version, List.of()));
         machines.add(machine);
         return machine;
     }

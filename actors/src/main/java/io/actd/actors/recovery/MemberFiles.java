@@ -4,7 +4,6 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.environment.Environment;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.wal.Wal;
@@ -56,7 +55,7 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
             var stores = new StoreDirectories(dependencies.storage().engine(), environment, snapDir);
             var store = stores.openFor(wal.recovered());
             backend = store.backend();
-            var state = load(config, environment, backend, headers);
+            var state = load(config, dependencies, backend, headers);
             boolean forced = restart && config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER;
             boolean storeIsAhead = state.appliedIndex() > wal.recovered().lastIndex()
                     && state.members().find(wal.metadata().memberId()) != null;
@@ -83,12 +82,14 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
     }
 
     private static StateMachine load(
-            MemberConfig config, Environment environment, Backend store, ResponseHeaders headers) {
+            MemberConfig config, MemberDependencies dependencies, Backend store, ResponseHeaders headers) {
+        var environment = dependencies.environment();
         var options = new StateMachine.Options(
                 config.quotaBytes(),
                 config.minLeaseTtlSeconds(),
                 config.reconfiguration().maxLearners(),
-                ServerVersion.parse(config.serverVersion()));
+                ServerVersion.parse(config.serverVersion()),
+                dependencies.extensions().state());
         return StateMachine.open(new BufferedBackend(store, environment.failpoints()), environment, options, headers);
     }
 

@@ -8,6 +8,7 @@ import io.actd.raft.Entry;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.ConsistentIndex;
+import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.statemachine.restore.WalTail;
 import io.actd.statemachine.snapshot.BoltSnapshot;
@@ -17,7 +18,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +43,7 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
             try (var backend = member.open(log)) {
                 var snapshotMetadata = snapshotMetadata(backend);
                 var rest = WalTail.after(snapshotMetadata.index(), log);
-                boolean hasQuotas = hasRecords(backend, Bucket.QUOTAS);
+                boolean hasQuotas = hasRecords(backend, Bucket.EXTENSION_11);
                 for (var entry : rest.entries()) requireKnownToEtcd(entry, hasQuotas);
                 write(backend, created.snapDir().resolve("db"));
                 created.finish(snapshotMetadata, rest, null);
@@ -65,9 +65,9 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
     }
 
     private static List<String> omitted(Backend backend) {
-        return Stream.of(Bucket.values())
-                .filter(bucket -> !bucket.isEtcd() && hasRecords(backend, bucket))
-                .map(Bucket::lostInExport)
+        return StoreFile.BUCKETS.stream()
+                .filter(named -> !named.bucket().isEtcd() && hasRecords(backend, named.bucket()))
+                .map(NamedBucket::lostInExport)
                 .toList();
     }
 

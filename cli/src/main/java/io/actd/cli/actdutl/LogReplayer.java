@@ -5,6 +5,7 @@ import io.actd.cli.backup.SeriesReader;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.PointInTime;
 import io.actd.cli.common.ProgressBar;
+import io.actd.node.extension.Extensions;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
@@ -36,7 +37,7 @@ final class LogReplayer {
         this.state = StateMachine.open(
                 backend,
                 DataDirBuilder.ENVIRONMENT,
-                StateMachine.Options.DEFAULTS,
+                StateMachine.Options.DEFAULTS.with(Extensions.state()),
                 revision -> ResponseHeader.getDefaultInstance());
     }
 

@@ -7,6 +7,7 @@ import io.actd.persistence.mvcc.RevisionRecords;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.raft.HardState;
 import io.actd.statemachine.ConsistentIndex;
+import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.restore.StoreBuilder;
 import io.actd.statemachine.restore.WalTail;
 import io.actd.statemachine.snapshot.BoltSnapshot;
@@ -59,7 +60,7 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
         var revision = new long[] {1};
         try (var snapshot = StoreFile.open(file);
                 var store = target.newStore()) {
-            var records = BoltSnapshot.withFeatureLevel(snapshot.file(), store::put);
+            var records = BoltSnapshot.withFeatureLevel(snapshot.file(), StoreFile.BUCKETS, store::put);
             snapshot.read("restoring", (bucket, key, value) -> {
                 revision[0] = Math.max(revision[0], revision(bucket, key, value));
                 records.put(bucket, key, value);
@@ -102,9 +103,10 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
     /** Also overwrites the applied index, its term and the Raft configuration. */
     private void replaceMembers(StoreBuilder store) {
         var bootstrapped = initialMembers.store();
-        for (var bucket : Bucket.values()) {
-            if (bucket.content() == Bucket.Content.MEMBERSHIP) store.removeIf(bucket, key -> true);
-            if (bucket.content() != Bucket.Content.DATA)
+        for (var named : StoreFile.BUCKETS) {
+            var bucket = named.bucket();
+            if (named.content() == NamedBucket.Content.MEMBERSHIP) store.removeIf(bucket, key -> true);
+            if (named.content() != NamedBucket.Content.DATA)
                 bootstrapped.forEach(bucket, (key, value) -> store.put(bucket, key, value));
         }
     }

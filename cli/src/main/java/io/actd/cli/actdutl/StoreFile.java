@@ -6,20 +6,25 @@ import com.google.common.io.MoreFiles;
 import com.google.common.primitives.UnsignedBytes;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
+import io.actd.node.extension.Extensions;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.mvcc.RevisionRecords;
 import io.actd.statemachine.ConsistentIndex;
+import io.actd.statemachine.NamedBucket;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.LongAccumulator;
 
 /** A store in etcd's format: a snapshot, or the {@code db} of a member. */
 record StoreFile(Path path, BoltFile file) implements Closeable {
+    /** The buckets of etcd and of all extensions. */
+    static final List<NamedBucket> BUCKETS = NamedBucket.all(Extensions.state());
+
     private static final int SHA256_BYTES = 32;
     private static final int SECTOR_BYTES = 512;
 
@@ -99,12 +104,12 @@ record StoreFile(Path path, BoltFile file) implements Closeable {
         });
     }
 
-    /** Reads all records of etcd's buckets, in order. */
+    /** Reads all records of the known buckets, in order. */
     void read(String progressLabel, RecordConsumer records) throws IOException {
         try (var progress = new ProgressBar(progressLabel, file.sizeBytes())) {
-            for (var bucket : Bucket.values()) {
-                readBucket(new String(bucket.bucketName(), StandardCharsets.US_ASCII), (key, value) -> {
-                    records.accept(bucket, key, value);
+            for (var bucket : BUCKETS) {
+                readBucket(bucket.name(), (key, value) -> {
+                    records.accept(bucket.bucket(), key, value);
                     progress.add(key.length + value.length);
                 });
             }

@@ -7,15 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.cli.actdutl.Actdutl;
 import io.actd.cli.common.CommandRunner;
 import io.actd.node.Actd;
-import io.actd.persistence.backend.Bucket;
+import io.actd.node.extension.Extensions;
 import io.actd.persistence.bbolt.BoltFile;
+import io.actd.statemachine.NamedBucket;
 import io.actd.testkit.MemberFlags;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -100,11 +100,11 @@ class RestoredExtensionsTest {
         return TestServer.start(directory.resolve(name), "http://127.0.0.1:0", peerUrl);
     }
 
-    private static List<String> records(Path snapshot, Bucket bucket) throws IOException {
+    private static List<String> records(Path snapshot, NamedBucket bucket) throws IOException {
         var records = new ArrayList<String>();
         try (var file = BoltFile.open(snapshot)) {
             file.read(
-                    new String(bucket.bucketName(), StandardCharsets.US_ASCII),
+                    bucket.name(),
                     (key, value) -> records.add(
                             HexFormat.of().formatHex(key) + "=" + HexFormat.of().formatHex(value)));
         }
@@ -146,8 +146,8 @@ class RestoredExtensionsTest {
                             1, run(member, "--user root:pw member list").lines().count());
                 }
                 var first = backup.series().snapshots().getLast().path();
-                for (var bucket : Bucket.values()) {
-                    if (bucket.content() != Bucket.Content.DATA) continue;
+                for (var bucket : NamedBucket.all(Extensions.state())) {
+                    if (bucket.content() != NamedBucket.Content.DATA) continue;
                     assertNotEquals(
                             records(first, bucket), records(original, bucket), "this test must change " + bucket);
                     assertEquals(records(original, bucket), records(copy, bucket), bucket.name());

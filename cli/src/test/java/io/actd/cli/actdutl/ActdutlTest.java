@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.cli.common.CommandRunner;
+import io.actd.node.extension.Extensions;
 import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
@@ -190,7 +191,7 @@ class ActdutlTest {
     private void saveSnapshotAt(ServerVersion version, Path store) throws IOException {
         var environment = DataDirBuilder.ENVIRONMENT;
         var backend = new BufferedBackend(BackendFactory.NATIVE.open(store, environment), environment.failpoints());
-        var options = new StateMachine.Options(0, 2, 1, version);
+        var options = new StateMachine.Options(0, 2, 1, version, Extensions.state());
         try (var state =
                 StateMachine.open(backend, environment, options, revision -> ResponseHeader.getDefaultInstance())) {
             var command = InternalRaftRequest.newBuilder()

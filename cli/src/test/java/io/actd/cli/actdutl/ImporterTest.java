@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.node.extension.Extensions;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.ResponseHeader;
@@ -87,7 +88,10 @@ class ImporterTest {
         var environment = DataDirBuilder.ENVIRONMENT;
         var backend = new BufferedBackend(imported.open(log), environment.failpoints());
         try (var state = StateMachine.open(
-                backend, environment, StateMachine.Options.DEFAULTS, revision -> ResponseHeader.getDefaultInstance())) {
+                backend,
+                environment,
+                StateMachine.Options.DEFAULTS.with(Extensions.state()),
+                revision -> ResponseHeader.getDefaultInstance())) {
             assertEquals(state.snapshotMetadata(), log.snapshot());
             assertTrue(state.appliedTerm() > 0, "the last applied entry has no term");
             log.entries().forEach(state::apply);

@@ -1,13 +1,13 @@
 package io.actd.cli.conformance;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
+import io.actd.node.extension.Extensions;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.StatusResponse;
+import io.actd.statemachine.NamedBucket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -35,10 +35,12 @@ record Contents(long revision, Map<Bucket, List<?>> buckets) {
         buckets.put(Bucket.CLUSTER, List.of(status.getDowngradeInfo()));
         buckets.put(Bucket.META, List.of());
         try (var file = BoltFile.open(snapshot)) {
-            for (var bucket : EnumSet.complementOf(EnumSet.copyOf(buckets.keySet()))) {
+            for (var named : NamedBucket.all(Extensions.state())) {
+                var bucket = named.bucket();
+                if (buckets.containsKey(bucket)) continue;
                 var records = new ArrayList<Object>();
                 file.read(
-                        new String(bucket.bucketName(), ISO_8859_1),
+                        named.name(),
                         (key, value) -> records.add(List.of(
                                 ByteString.copyFrom(key),
                                 bucket == Bucket.LEASE ? lease(value) : ByteString.copyFrom(value))));

@@ -9,11 +9,13 @@ import io.actd.cli.actdutl.Actdutl;
 import io.actd.cli.common.CommandRunner;
 import io.actd.cli.conformance.Case.Transport;
 import io.actd.cli.conformance.Server.User;
+import io.actd.node.extension.Extensions;
 import io.actd.persistence.backend.Bucket;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
+import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.operation.Operation.Idempotence;
 import io.actd.statemachine.operation.Query;
 import java.io.IOException;
@@ -111,7 +113,7 @@ class DurabilityConformanceTest {
             repeatable.put(request, reply.content());
             checkRepetition(server, request);
         }
-        return server.contents().changedSince(before).stream().anyMatch(bucket -> bucket != Bucket.REQUESTS);
+        return server.contents().changedSince(before).stream().anyMatch(bucket -> bucket != Bucket.EXTENSION_12);
     }
 
     private void checkRepetition(Server member, Request request) throws Exception {
@@ -161,7 +163,8 @@ class DurabilityConformanceTest {
         try (var copy = new Server(path)) {
             restore.accept(copy);
             var differences = copy.start(Map.of()).logIn().contents().changedSince(expected);
-            differences.removeIf(bucket -> bucket.content() != Bucket.Content.DATA);
+            for (var named : NamedBucket.all(Extensions.state()))
+                if (named.content() != NamedBucket.Content.DATA) differences.remove(named.bucket());
             checkCopy(directory.relativize(path).toString(), copy, differences);
         }
     }

@@ -159,7 +159,7 @@ final class Fixture {
         if (!changed.isEmpty() || alarm != preparedAlarm) {
             resetModes();
             if (changed.contains(Bucket.LEASE)) revokeSessions();
-            if (changed.contains(Bucket.KEY) || changed.contains(Bucket.QUOTAS)) renewKeys();
+            if (changed.contains(Bucket.KEY) || changed.contains(Bucket.EXTENSION_11)) renewKeys();
             if (changed.contains(Bucket.AUTH)) renewUser();
             if (changed.contains(Bucket.MEMBERS_REMOVED)) renewLearner();
             if (alarm != AlarmType.NONE) alarm(AlarmRequest.AlarmAction.ACTIVATE, learner, alarm);

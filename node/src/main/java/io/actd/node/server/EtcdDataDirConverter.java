@@ -2,7 +2,7 @@ package io.actd.node.server;
 
 import com.google.common.hash.Hashing;
 import io.actd.node.config.NodeConfig;
-import io.actd.persistence.backend.Bucket;
+import io.actd.node.extension.Extensions;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
@@ -12,13 +12,13 @@ import io.actd.persistence.identity.MemberIds;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalRecovery;
+import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.restore.EtcdStore;
 import io.actd.statemachine.restore.StoreBuilder;
 import io.actd.statemachine.restore.WalTail;
 import io.actd.statemachine.snapshot.BoltSnapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -125,11 +125,12 @@ final class EtcdDataDirConverter {
         var data = Hashing.sha256().newHasher().putLong(wal.metadata().clusterId());
         try (var etcd = BoltFile.open(member.resolve("snap/db"));
                 var store = new StoreBuilder(environment, part.resolve("snap"), config.backend())) {
-            var records = BoltSnapshot.withFeatureLevel(etcd, store::put);
-            for (var bucket : Bucket.values()) {
-                etcd.read(new String(bucket.bucketName(), StandardCharsets.US_ASCII), (key, value) -> {
-                    records.put(bucket, key, value);
-                    if (bucket.content() == Bucket.Content.DATA)
+            var buckets = NamedBucket.all(Extensions.state());
+            var records = BoltSnapshot.withFeatureLevel(etcd, buckets, store::put);
+            for (var bucket : buckets) {
+                etcd.read(bucket.name(), (key, value) -> {
+                    records.put(bucket.bucket(), key, value);
+                    if (bucket.content() == NamedBucket.Content.DATA)
                         data.putBytes(key).putBytes(value);
                 });
             }

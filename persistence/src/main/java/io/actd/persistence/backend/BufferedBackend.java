@@ -110,7 +110,7 @@ public final class BufferedBackend implements AutoCloseable {
         var crc = new CRC32C();
         for (var bucket : Bucket.values()) {
             if (!bucket.isEtcd()) continue;
-            crc.update(bucket.bucketName());
+            crc.update(bucket.etcdName());
             try (var records = scan(bucket, new byte[0], null)) {
                 while (records.next()) {
                     if (bucket == Bucket.META && isUnhashed(records.key())) continue;

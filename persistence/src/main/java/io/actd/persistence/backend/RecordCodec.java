@@ -39,7 +39,7 @@ public final class RecordCodec {
         try {
             return parser.parseFrom(bytes);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("unreadable record in bucket " + text(bucket.bucketName()), e);
+            throw new IllegalStateException("unreadable record in bucket " + bucket, e);
         }
     }
 }

@@ -21,7 +21,7 @@ final class KvHash {
         this.revision = revision;
         this.compactRevision = compactRevision;
         this.keepIsEmpty = index.all().count(revision) == 0;
-        crc.update(Bucket.KEY.bucketName());
+        crc.update(Bucket.KEY.etcdName());
     }
 
     /** Adds the next record, unless an unfinished compaction is going to delete it. */

@@ -25,7 +25,7 @@ public final class ManagedTable {
 
     ManagedTable(BufferedBackend backend) {
         this.backend = backend;
-        var stored = backend.get(Bucket.MANAGED_MEMBERSHIP, KEY);
+        var stored = backend.get(Bucket.EXTENSION_14, KEY);
         try {
             this.current =
                     stored == null ? ManagedMembership.getDefaultInstance() : ManagedMembership.parseFrom(stored);
@@ -77,7 +77,7 @@ public final class ManagedTable {
         var next = current.toBuilder().setVersion(current.getVersion() + 1);
         change.accept(next);
         current = next.build();
-        backend.put(Bucket.MANAGED_MEMBERSHIP, KEY, current.toByteArray());
+        backend.put(Bucket.EXTENSION_14, KEY, current.toByteArray());
     }
 
     /** Stores a change with the event that explains it. */
@@ -90,6 +90,6 @@ public final class ManagedTable {
 
     void disable() {
         current = ManagedMembership.getDefaultInstance();
-        backend.delete(Bucket.MANAGED_MEMBERSHIP, KEY);
+        backend.delete(Bucket.EXTENSION_14, KEY);
     }
 }

@@ -107,7 +107,7 @@ public final class RequestTable {
 
     public static RequestTable load(BufferedBackend backend, Predicate<Feature> features) {
         var table = new RequestTable(backend, features);
-        try (var records = backend.scan(Bucket.REQUESTS, key(STATE), key(RESULT))) {
+        try (var records = backend.scan(Bucket.EXTENSION_12, key(STATE), key(RESULT))) {
             while (records.next()) table.load(ByteBuffer.wrap(records.key()), ByteBuffer.wrap(records.value()));
         }
         return table;
@@ -129,7 +129,7 @@ public final class RequestTable {
     }
 
     byte @Nullable [] get(Key key) {
-        return backend.get(Bucket.REQUESTS, key.bytes());
+        return backend.get(Bucket.EXTENSION_12, key.bytes());
     }
 
     /** Returns the error for an ID that {@link #get} did not find, or null if it is certainly new and may be added. */
@@ -179,7 +179,7 @@ public final class RequestTable {
     /** Keeps the result for an ID that has passed {@link #check}, and evicts others as needed. */
     void add(Key key, byte[] result, long commandMillis, long maxUserBytes) {
         var recordKey = key.bytes();
-        backend.put(Bucket.REQUESTS, recordKey, result);
+        backend.put(Bucket.EXTENSION_12, recordKey, result);
         var before = partitions.get(key.owner());
         if (before == null) before = new Partition(key.owner(), 0, key.time(), -1, key.time(), commandMillis);
         var partition = save(new Partition(
@@ -231,7 +231,7 @@ public final class RequestTable {
             return;
         }
         unindex(partition);
-        backend.delete(Bucket.REQUESTS, key(partition.owner()));
+        backend.delete(Bucket.EXTENSION_12, key(partition.owner()));
         forgotten.add(partition.first(), partition.evicted());
         saveState();
     }
@@ -244,7 +244,7 @@ public final class RequestTable {
         long freed = 0;
         var from = key(RESULT, owner.user(), partition.oldest());
         var to = key(RESULT, owner.user(), (owner.hour() + 1) * HOUR_MILLIS);
-        try (var records = backend.scan(Bucket.REQUESTS, from, to)) {
+        try (var records = backend.scan(Bucket.EXTENSION_12, from, to)) {
             // Stops at the last result, because the engine would step over the next partition's deleted records.
             while (freed < partition.bytes() && records.next()) {
                 var key = records.key();
@@ -252,7 +252,7 @@ public final class RequestTable {
                 if (oldest >= before || freed >= EVICTION_BYTES) break;
                 freed += key.length + records.value().length;
                 evicted = oldest;
-                backend.delete(Bucket.REQUESTS, key);
+                backend.delete(Bucket.EXTENSION_12, key);
             }
         }
         Invariant.check(freed > 0, "request-table-evicts", partition.bytes(), partition.oldest());
@@ -270,14 +270,14 @@ public final class RequestTable {
                 .putLong(partition.evicted())
                 .putLong(partition.oldest())
                 .putLong(partition.clock());
-        backend.put(Bucket.REQUESTS, key(partition.owner()), value.array());
+        backend.put(Bucket.EXTENSION_12, key(partition.owner()), value.array());
         return partition;
     }
 
     private void saveState() {
         var out = ByteBuffer.allocate(2 * Long.BYTES + ForgottenTimes.MAX_BYTES);
         forgotten.writeTo(out.putLong(settledMillis).putLong(candidateMillis));
-        backend.put(Bucket.REQUESTS, key(STATE), Arrays.copyOf(out.array(), out.position()));
+        backend.put(Bucket.EXTENSION_12, key(STATE), Arrays.copyOf(out.array(), out.position()));
     }
 
     private void index(Partition partition) {

@@ -91,7 +91,7 @@ public final class RevisionTimes {
      */
     public static RevisionTimes load(BufferedBackend backend, long revision) {
         var times = new RevisionTimes(backend);
-        backend.forEach(Bucket.REVISION_TIMES, (key, value) -> times.chunks.add(Chunk.decode(key, value)));
+        backend.forEach(Bucket.EXTENSION_13, (key, value) -> times.chunks.add(Chunk.decode(key, value)));
         if (!times.chunks.isEmpty() && times.chunks.getLast().lastRevision() != revision) times.trim(Long.MAX_VALUE);
         return times;
     }
@@ -138,21 +138,21 @@ public final class RevisionTimes {
         spans.addAll(newer.spans);
         var merged = new Chunk(older.afterRevision, level, TimeSpan.thinned(spans, CHUNK_SPANS));
         chunks.set(at, merged);
-        backend.delete(Bucket.REVISION_TIMES, newer.key());
-        backend.put(Bucket.REVISION_TIMES, merged.key(), merged.encode());
+        backend.delete(Bucket.EXTENSION_13, newer.key());
+        backend.put(Bucket.EXTENSION_13, merged.key(), merged.encode());
     }
 
     /** Removes the chunks that have only compacted revisions. */
     public synchronized void trim(long compactedRevision) {
         while (!chunks.isEmpty() && chunks.getFirst().lastRevision() < compactedRevision)
-            backend.delete(Bucket.REVISION_TIMES, chunks.removeFirst().key());
+            backend.delete(Bucket.EXTENSION_13, chunks.removeFirst().key());
     }
 
     /** Buffers the last chunk. Must be called before each flush. */
     public synchronized void writeIfChanged() {
         if (!dirty) return;
         backend.put(
-                Bucket.REVISION_TIMES, chunks.getLast().key(), chunks.getLast().encode());
+                Bucket.EXTENSION_13, chunks.getLast().key(), chunks.getLast().encode());
         dirty = false;
     }
 

@@ -74,13 +74,13 @@ public final class QuotaTable implements SizeListener {
     public static QuotaTable load(
             BufferedBackend backend, MvccStore store, Capacity capacity, Predicate<Feature> features) {
         var table = new QuotaTable(backend, store, capacity, features);
-        backend.forEach(Bucket.QUOTAS, (key, value) -> {
+        backend.forEach(Bucket.EXTENSION_11, (key, value) -> {
             if (key[0] == ROLE_KEY_START.charAt(0)) {
-                var quota = RecordCodec.parse(RoleQuota.parser(), value, Bucket.QUOTAS);
+                var quota = RecordCodec.parse(RoleQuota.parser(), value, Bucket.EXTENSION_11);
                 table.roles.put(quota.getRole(), quota);
                 return;
             }
-            var counter = new PrefixCounter(RecordCodec.parse(Quota.parser(), value, Bucket.QUOTAS));
+            var counter = new PrefixCounter(RecordCodec.parse(Quota.parser(), value, Bucket.EXTENSION_11));
             table.counters.put(counter.prefix, counter);
         });
         table.relink();
@@ -169,18 +169,19 @@ public final class QuotaTable implements SizeListener {
     }
 
     void put(RoleQuota quota) {
-        backend.put(Bucket.QUOTAS, RecordCodec.utf8(ROLE_KEY_START + quota.getRole()), quota.toByteArray());
+        backend.put(Bucket.EXTENSION_11, RecordCodec.utf8(ROLE_KEY_START + quota.getRole()), quota.toByteArray());
         roles.put(quota.getRole(), quota);
         relink();
     }
 
     void removeRole(String name) {
-        if (roles.remove(name) != null) backend.delete(Bucket.QUOTAS, RecordCodec.utf8(ROLE_KEY_START + name));
+        if (roles.remove(name) != null) backend.delete(Bucket.EXTENSION_11, RecordCodec.utf8(ROLE_KEY_START + name));
         relink();
     }
 
     void put(Quota quota) {
-        backend.put(Bucket.QUOTAS, RECORD_KEY_START.concat(quota.getPrefix()).toByteArray(), quota.toByteArray());
+        backend.put(
+                Bucket.EXTENSION_11, RECORD_KEY_START.concat(quota.getPrefix()).toByteArray(), quota.toByteArray());
         boolean created = !counters.containsKey(quota.getPrefix());
         var counter = counters.computeIfAbsent(quota.getPrefix(), absent -> count(quota));
         counter.quota = quota;
@@ -196,7 +197,7 @@ public final class QuotaTable implements SizeListener {
         if (counter == null) return;
         var parent = counter.parent;
         if (parent != null) parent.addHistory(counter.history);
-        backend.delete(Bucket.QUOTAS, RECORD_KEY_START.concat(prefix).toByteArray());
+        backend.delete(Bucket.EXTENSION_11, RECORD_KEY_START.concat(prefix).toByteArray());
         relink();
     }
 

@@ -10,6 +10,7 @@ import io.actd.persistence.bbolt.BoltWriter;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.RevisionRecords;
 import io.actd.protocol.ServerVersion;
+import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.cluster.EtcdRecords;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +52,7 @@ public final class BoltSnapshot implements AutoCloseable {
     public record Chunk(byte[] bytes, long remainingBytes) {}
 
     private final Backend.View view;
-    private final List<Bucket> buckets;
+    private final List<NamedBucket> buckets;
     private final ChunkBuffer chunks = new ChunkBuffer();
     private final Hasher sha256 = Hashing.sha256().newHasher();
     private final BoltWriter writer;
@@ -95,7 +95,7 @@ public final class BoltSnapshot implements AutoCloseable {
         }
     }
 
-    private BoltSnapshot(MvccStore.FlushedView store, List<Bucket> buckets) throws IOException {
+    private BoltSnapshot(MvccStore.FlushedView store, List<NamedBucket> buckets) throws IOException {
         this.buckets = buckets;
         this.view = store.view();
         long pages = otherPages() + BoltWriter.maxPages(store.maxRecords(), store.maxBytes(), MAX_REVISION_KEY_BYTES);
@@ -105,7 +105,7 @@ public final class BoltSnapshot implements AutoCloseable {
 
     /** Starts a snapshot of the records that are flushed so far. It includes actd's own buckets, which etcd ignores. */
     public static BoltSnapshot of(StateMachine state) {
-        return of(state.maintenance().flushedViewWithBounds(), List.of(Bucket.values()));
+        return of(state.maintenance().flushedViewWithBounds(), state.buckets());
     }
 
     /** Starts a snapshot of etcd's buckets of a store that is not in use. Reads the store twice. */
@@ -115,12 +115,10 @@ public final class BoltSnapshot implements AutoCloseable {
         try (var all = backend.scan(Bucket.KEY, FIRST, null)) {
             for (; all.next(); records++) bytes += all.key().length + all.value().length;
         }
-        return of(
-                new MvccStore.FlushedView(backend.view(), records, bytes),
-                Stream.of(Bucket.values()).filter(Bucket::isEtcd).toList());
+        return of(new MvccStore.FlushedView(backend.view(), records, bytes), NamedBucket.ETCD);
     }
 
-    private static BoltSnapshot of(MvccStore.FlushedView store, List<Bucket> buckets) {
+    private static BoltSnapshot of(MvccStore.FlushedView store, List<NamedBucket> buckets) {
         boolean started = false;
         try {
             var image = new BoltSnapshot(store, buckets);
@@ -136,9 +134,10 @@ public final class BoltSnapshot implements AutoCloseable {
     /** Counts the pages of all buckets except {@code key}, which are small enough to be read twice. */
     private long otherPages() throws IOException {
         var dryRun = BoltWriter.dryRun();
-        for (var bucket : buckets) {
+        for (var named : buckets) {
+            var bucket = named.bucket();
             if (bucket == Bucket.KEY) continue;
-            dryRun.bucket(bucket.bucketName());
+            dryRun.bucket(RecordCodec.utf8(named.name()));
             try (var records = view.scan(bucket, FIRST, null)) {
                 while (records.next())
                     dryRun.put(records.key(), EtcdRecords.value(view, bucket, records.key(), records.value()));
@@ -149,7 +148,7 @@ public final class BoltSnapshot implements AutoCloseable {
     }
 
     private void writeVersions(BoltWriter out) throws IOException {
-        if (buckets.stream().allMatch(Bucket::isEtcd)) return;
+        if (buckets.stream().allMatch(named -> named.bucket().isEtcd())) return;
         out.bucket(VERSION_BUCKET.getBytes(StandardCharsets.US_ASCII));
         try (var cluster = view.scan(Bucket.CLUSTER, FIRST, null)) {
             while (cluster.next()) out.put(cluster.key(), cluster.value());
@@ -159,10 +158,11 @@ public final class BoltSnapshot implements AutoCloseable {
     /**
      * Returns a writer for the records of a snapshot file that gives the cluster version its feature level back, if the file has one.
      *
-     * @throws IOException if the file cannot be read, or may hold state that only a later release knows
+     * @param known the buckets that the caller restores
+     * @throws IOException if the file cannot be read, or may hold state that this build does not know
      */
-    public static RevisionRecords.BucketWriter withFeatureLevel(BoltFile file, RevisionRecords.BucketWriter store)
-            throws IOException {
+    public static RevisionRecords.BucketWriter withFeatureLevel(
+            BoltFile file, List<NamedBucket> known, RevisionRecords.BucketWriter store) throws IOException {
         var found = new AtomicReference<byte @Nullable []>();
         file.read(VERSION_BUCKET, (key, value) -> {
             if (EtcdRecords.isVersion(Bucket.CLUSTER, key)) found.set(value);
@@ -176,6 +176,14 @@ public final class BoltSnapshot implements AutoCloseable {
                         + version.release() + " or later");
         } catch (IllegalArgumentException e) {
             throw new IOException("the cluster version of the snapshot is corrupt", e);
+        }
+        for (var name : file.buckets()) {
+            if (name.equals(VERSION_BUCKET)
+                    || known.stream().anyMatch(bucket -> bucket.name().equals(name))) continue;
+            file.read(name, (key, value) -> {
+                throw new IOException("the snapshot has records in the bucket \"" + name
+                        + "\", which belongs to an extension that this build of actd lacks");
+            });
         }
         return (bucket, key, value) -> store.put(bucket, key, EtcdRecords.isVersion(bucket, key) ? saved : value);
     }
@@ -207,9 +215,9 @@ public final class BoltSnapshot implements AutoCloseable {
         var current = records;
         if (current == null) {
             if (nextBucket < buckets.size()) {
-                var bucket = buckets.get(nextBucket++);
-                writer.bucket(bucket.bucketName());
-                records = view.scan(bucket, FIRST, null);
+                var named = buckets.get(nextBucket++);
+                writer.bucket(RecordCodec.utf8(named.name()));
+                records = view.scan(named.bucket(), FIRST, null);
             } else if (writer.finish()) {
                 chunks.flush();
                 written = true;
@@ -217,7 +225,7 @@ public final class BoltSnapshot implements AutoCloseable {
         } else if (current.next()) {
             writer.put(
                     current.key(),
-                    EtcdRecords.value(view, buckets.get(nextBucket - 1), current.key(), current.value()));
+                    EtcdRecords.value(view, buckets.get(nextBucket - 1).bucket(), current.key(), current.value()));
         } else {
             current.close();
             records = null;

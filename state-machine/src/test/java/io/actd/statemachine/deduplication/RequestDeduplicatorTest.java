@@ -23,6 +23,7 @@ import io.actd.protocol.api.TxnResponse;
 import io.actd.statemachine.ApplyResult;
 import io.actd.statemachine.Commands;
 import io.actd.statemachine.StateMachineFixture;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,7 @@ class RequestDeduplicatorTest {
     private final StateMachineFixture machine = new StateMachineFixture();
 
     private ApplyResult apply(String id, InternalRaftRequest.Builder request) {
-        var fingerprint = RequestFingerprint.of(new RequestId(NOW, id), Commands.decode(request.build()));
+        var fingerprint = RequestFingerprint.of(new RequestId(NOW, id), Commands.decode(request.build(), List.of()));
         return machine.apply(request.clone().setUnixMillis(NOW).setClientRequestId(fingerprint.toBytes()));
     }
 

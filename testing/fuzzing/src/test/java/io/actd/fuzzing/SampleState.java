@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.protobuf.TextFormat;
+import io.actd.node.extension.Extensions;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Clock;
@@ -63,7 +64,7 @@ public final class SampleState {
         return StateMachine.open(
                 new BufferedBackend(backend, environment.failpoints()),
                 environment,
-                StateMachine.Options.DEFAULTS,
+                StateMachine.Options.DEFAULTS.with(Extensions.state()),
                 revision -> ResponseHeader.newBuilder().setRevision(revision).build());
     }
 

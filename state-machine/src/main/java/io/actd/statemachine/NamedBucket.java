@@ -1,0 +1,66 @@
+package io.actd.statemachine;
+
+import io.actd.persistence.backend.Bucket;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Describes a bucket to the code that writes, restores and exports snapshot files, which identify buckets by name.
+ *
+ * @param name the name in a snapshot file, in ASCII. It must never change
+ * @param lostInExport tells the user what an export to etcd loses with this bucket; empty for a bucket of etcd
+ */
+public record NamedBucket(Bucket bucket, String name, Content content, String lostInExport) {
+    /** What a bucket holds, which decides what a restore does with it (spec FM-82). */
+    public enum Content {
+        /** The records are restored unchanged. */
+        DATA,
+        /** The records are restored, except for those that the new cluster writes itself, such as the applied index. */
+        METADATA,
+        /** The records describe the old cluster, and are dropped. */
+        MEMBERSHIP
+    }
+
+    /** The buckets of etcd, sorted by name. */
+    public static final List<NamedBucket> ETCD = Stream.of(Bucket.values())
+            .filter(Bucket::isEtcd)
+            .map(NamedBucket::ofEtcd)
+            .toList();
+
+    /** The buckets of the tables that the state machine loads although etcd does not have them. */
+    private static final List<NamedBucket> BUILT_IN = List.of(
+            new NamedBucket(Bucket.EXTENSION_11, "quotas", Content.DATA, "prefix quotas: they are no longer enforced"),
+            new NamedBucket(
+                    Bucket.EXTENSION_12, "requests", Content.DATA, "request IDs: a retried write is applied again"),
+            new NamedBucket(
+                    Bucket.EXTENSION_13,
+                    "revision_times",
+                    Content.DATA,
+                    "the times of revisions: history can be read only by revision"),
+            new NamedBucket(
+                    Bucket.EXTENSION_14,
+                    "managed_membership",
+                    Content.MEMBERSHIP,
+                    "managed membership: members are added and removed by hand"));
+
+    private static NamedBucket ofEtcd(Bucket bucket) {
+        var content =
+                switch (bucket) {
+                    case CLUSTER, META -> Content.METADATA;
+                    case MEMBERS, MEMBERS_REMOVED -> Content.MEMBERSHIP;
+                    default -> Content.DATA;
+                };
+        return new NamedBucket(bucket, new String(bucket.etcdName(), StandardCharsets.US_ASCII), content, "");
+    }
+
+    /** Returns the buckets of etcd and of these extensions, sorted by name as in a snapshot file. */
+    public static List<NamedBucket> all(List<StateExtension> extensions) {
+        return Stream.concat(
+                        Stream.concat(ETCD.stream(), BUILT_IN.stream()),
+                        extensions.stream().map(StateExtension::bucket))
+                .sorted(Comparator.comparing(NamedBucket::name))
+                .toList();
+    }
+}

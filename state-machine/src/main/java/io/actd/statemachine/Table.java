@@ -1,0 +1,26 @@
+package io.actd.statemachine;
+
+import io.actd.protocol.api.InternalRaftRequest;
+
+/**
+ * The replicated state of a {@link StateExtension} in one store. Only the writer thread modifies a table, while it applies an
+ * entry. Any thread may read it.
+ *
+ * <p>A table stores a change by putting a record into its bucket of the {@code BufferedBackend}. The next flush writes the
+ * records of all tables and the applied index atomically, so a table needs no recovery of its own.
+ */
+public interface Table {
+    /** Observes each command after it was applied or rejected. What it changes must depend only on the log. */
+    default void onApplied(InternalRaftRequest entry) {}
+
+    /** Puts the records that the table has held back, for example because they change with every command. */
+    default void beforeFlush() {}
+
+    /**
+     * Estimates the heap that the table uses, in bytes. It counts against the member's budget for the state, and must be quick.
+     * A table that is limited to a few megabytes may return 0.
+     */
+    default long heapBytes() {
+        return 0;
+    }
+}
