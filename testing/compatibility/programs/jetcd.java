@@ -1,4 +1,4 @@
-// The common Java client. ./check --all runs more tests with it (JetcdIT, AccessIT).
+// The common Java client. ./check --ci runs more tests with it (JetcdIT, AccessIT).
 // needs: io.etcd:jetcd-core:0.8.7
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
-/** Finds the other programs that tests run against actd. {@code ./check --all} installs them. */
+/** Finds the other programs that tests run against actd. {@code ./check --ci} installs them. */
 public final class Programs {
     private Programs() {}
 
