@@ -9,11 +9,9 @@ import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.statemachine.kv.Range;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Scanner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,9 +34,6 @@ import picocli.CommandLine.Option;
 final class UndoCommand extends ClientCommand {
     private static final int MAX_SHOWN_VALUE_BYTES = 200;
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
-
-    /** One atomic write, and the counts of its preview. */
-    private record Step(UndoRequest request, UndoResponse preview) {}
 
     @Option(names = "--to", paramLabel = "POINT", description = "the revision or time to restore")
     @Nullable
@@ -72,8 +67,12 @@ final class UndoCommand extends ClientCommand {
                 .setRangeEnd(range.end())
                 .setToRevision(revision);
 
-        var steps = new ArrayList<Step>();
-        var preview = plan(request, steps);
+        var preview = undo(request.clone()
+                .setDryRun(true)
+                .setAllowSteps(true)
+                .setLimit(limit)
+                .build());
+        var steps = preview.getStepsList();
         if (!json) printPreview(preview, revision);
         if (steps.size() > 1) {
             flush();
@@ -81,9 +80,10 @@ final class UndoCommand extends ClientCommand {
                     + " steps, and clients see the states between them.\nIf it is interrupted, "
                     + howToContinue(revision));
         }
-        if (dryRun || steps.isEmpty()) return printFormatted(preview, () -> {}, null);
+        if (dryRun || changes(preview) == 0) return printFormatted(preview, () -> {}, null);
         if (!yes) confirm();
-        var result = apply(steps, preview);
+        var result = apply(
+                request.setUnchangedSince(preview.getHeader().getRevision()).build(), preview);
         return printFormatted(
                 result,
                 () -> println("Undone at revision " + result.getHeader().getRevision() + ": " + result.getCreated()
@@ -92,51 +92,42 @@ final class UndoCommand extends ClientCommand {
                 null);
     }
 
-    /** Collects the steps that change something. Returns the sum of all previews, with the events of the first step. */
-    private UndoResponse plan(UndoRequest.Builder range, List<Step> steps) {
-        var total = UndoResponse.newBuilder();
-        var dry = range.clone().setDryRun(true).setSplit(UndoRequest.Split.IF_TOO_LARGE);
-        do {
-            var part = undo(dry.setLimit(steps.isEmpty() ? limit : 1).build());
-            add(total, part);
-            if (steps.isEmpty()) total.addAllEvents(part.getEventsList());
-            var write = range.clone()
-                    .setKey(dry.getKey())
-                    .setUnchangedSince(part.getHeader().getRevision());
-            if (!part.getNextKey().isEmpty()) write.setRangeEnd(part.getNextKey());
-            if (changes(part) > 0)
-                steps.add(new Step(write.build(), part.toBuilder().clearEvents().build()));
-            dry.setKey(part.getNextKey()).setSplit(UndoRequest.Split.ALWAYS);
-        } while (!dry.getKey().isEmpty());
-        // Steps that add keys come last, so that the others make room within a quota.
-        steps.sort(Comparator.comparing(step -> step.preview.getCreated() > step.preview.getDeleted()));
-        return total.build();
-    }
-
-    private UndoResponse apply(List<Step> steps, UndoResponse preview) {
+    private UndoResponse apply(UndoRequest whole, UndoResponse preview) {
+        var steps = preview.getStepsList();
+        if (steps.isEmpty()) return write(whole);
         var total = UndoResponse.newBuilder().setSkipped(preview.getSkipped());
         for (int i = 0; i < steps.size(); i++) {
             var step = steps.get(i);
             var position = (i + 1) + " of " + steps.size();
+            var part = whole.toBuilder().setKey(step.getKey());
+            if (!step.getNextKey().isEmpty()) part.setRangeEnd(step.getNextKey());
             try {
-                add(total, undo(step.request));
+                add(total, write(part.build()));
             } catch (RpcException e) {
-                if (e.code() == RpcException.DEADLINE_EXCEEDED || e.code() == RpcException.UNAVAILABLE)
-                    printError("The last write may still take effect. --dry-run shows what remains to undo.");
                 if (steps.size() == 1) throw e;
                 printError("Stopped at step " + position + ". The earlier steps have changed " + changes(total.build())
                         + " of " + changes(preview) + " keys, and remain in effect.");
                 printError(
                         e.text().equals(EtcdError.COMPACTED.text())
                                 ? "Only a backup can restore the other keys."
-                                : "Once the cause is removed, " + howToContinue(step.request.getToRevision()));
+                                : "Once the cause is removed, " + howToContinue(whole.getToRevision()));
                 throw CommandException.error(e.text().replace(", so nothing was undone", ""));
             }
-            total.setSkipped(total.getSkipped() - step.preview.getSkipped()); // the result replaces the preview's count
+            total.setSkipped(total.getSkipped() - step.getSkipped()); // the result replaces the preview's count
             if (steps.size() > 1)
                 printError("Step " + position + ": " + changes(total.build()) + " of " + changes(preview) + " keys");
         }
         return total.build();
+    }
+
+    private UndoResponse write(UndoRequest request) {
+        try {
+            return undo(request);
+        } catch (RpcException e) {
+            if (e.code() == RpcException.DEADLINE_EXCEEDED || e.code() == RpcException.UNAVAILABLE)
+                printError("The last write may still take effect. --dry-run shows what remains to undo.");
+            throw e;
+        }
     }
 
     private UndoResponse undo(UndoRequest request) {

@@ -205,7 +205,8 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Previews an undo of any size, as steps to pass to {@link #undo} one by one. There is a single step if one atomic write suffices.
+     * Previews an undo of any size, as steps to pass to {@link #undo} one by one. There is a single step if one atomic write suffices,
+     * and none if nothing has changed. The plan is one call, which reads all changed keys within the timeout of this store.
      * Steps that add keys come last, so that the others make room within a quota. After a failure, plan again to continue. Only actd.
      *
      * @throws CompactedException if the revision has been compacted

@@ -9,7 +9,6 @@ import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -55,28 +54,37 @@ record TimeTravelCalls(ActiveCalls calls) {
     }
 
     CompletableFuture<List<UndoStep>> planUndo(Keys keys, long toRevision) {
-        return remainingSteps(keys, toRevision, new ArrayList<>());
+        var request = undoRequest(keys, toRevision)
+                .setDryRun(true)
+                .setAllowSteps(true)
+                .setLimit(1)
+                .build();
+        return calls.call(
+                ExtensionGrpc.getUndoMethod(), request, response -> steps(keys, response), Idempotency.READ_ONLY);
     }
 
-    private CompletableFuture<List<UndoStep>> remainingSteps(Keys rest, long toRevision, List<UndoStep> steps) {
-        var request = undoRequest(rest, toRevision)
-                .setDryRun(true)
-                .setLimit(1)
-                .setSplit(steps.isEmpty() ? UndoRequest.Split.IF_TOO_LARGE : UndoRequest.Split.ALWAYS);
-        var call =
-                calls.call(ExtensionGrpc.getUndoMethod(), request.build(), Function.identity(), Idempotency.READ_ONLY);
-        return call.thenCompose(response -> {
-            var preview = result(response.toBuilder().clearEvents().build());
-            if (!response.getNextKey().isEmpty()) {
-                var next = ProtoConverter.bytes(response.getNextKey());
-                steps.add(new UndoStep(new Keys(rest.from(), next), preview));
-                return remainingSteps(new Keys(next, rest.end()), toRevision, steps);
-            }
-            steps.add(new UndoStep(rest, preview));
-            steps.sort(Comparator.comparing(
-                    step -> step.preview().created() > step.preview().deleted()));
-            return CompletableFuture.completedFuture(List.copyOf(steps));
-        });
+    private static List<UndoStep> steps(Keys whole, UndoResponse response) {
+        if (response.getStepsCount() == 0) {
+            boolean changes = response.getCreated() + response.getUpdated() + response.getDeleted() > 0;
+            return changes
+                    ? List.of(new UndoStep(
+                            whole, result(response.toBuilder().clearEvents().build())))
+                    : List.of();
+        }
+        long revision = response.getHeader().getRevision();
+        return response.getStepsList().stream()
+                .map(step -> new UndoStep(
+                        new Keys(
+                                ProtoConverter.bytes(step.getKey()),
+                                step.getNextKey().isEmpty() ? whole.end() : ProtoConverter.bytes(step.getNextKey())),
+                        new UndoResult(
+                                revision,
+                                step.getCreated(),
+                                step.getUpdated(),
+                                step.getDeleted(),
+                                step.getSkipped(),
+                                List.of())))
+                .toList();
     }
 
     CompletableFuture<UndoResult> undo(Keys keys, long toRevision, long unchangedSince) {

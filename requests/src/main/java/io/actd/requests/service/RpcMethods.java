@@ -213,10 +213,10 @@ public final class RpcMethods {
                 .at("/v3/actd/quota/list"));
         add("RevisionAt", RevisionAtRequest.getDefaultInstance(), RevisionAt::new);
         add("Changes", ChangesRequest.getDefaultInstance(), Changes::new);
-        add(
+        add(RpcMethod.forCaller(
                 "Undo",
                 UndoRequest.getDefaultInstance(),
-                undo -> undo.getDryRun() ? new UndoPreview(undo) : new Undo(undo));
+                (undo, caller) -> undo.getDryRun() ? new UndoPreview(undo, caller.deadlineNanos()) : new Undo(undo)));
         add("StatusAuthenticate", StatusAuthenticateRequest.getDefaultInstance(), StatusAuthenticate::new);
         add("Diagnose", DiagnoseRequest.getDefaultInstance(), Diagnose::new);
         add(RpcMethod.of("ClientActivity", ClientActivityRequest.getDefaultInstance(), ClientActivity::new)

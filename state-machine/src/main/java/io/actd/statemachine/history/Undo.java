@@ -9,6 +9,7 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.mvcc.Event;
+import io.actd.raft.Effect;
 import io.actd.statemachine.alarm.AlarmTable;
 import io.actd.statemachine.kv.Put;
 import io.actd.statemachine.lease.LeaseTable;
@@ -51,7 +52,7 @@ public record Undo(UndoRequest request) implements Command {
     /** Rejects an undo that cannot succeed, which keeps it out of the log unless it has a request ID. */
     @Override
     public Cost cost(State state) {
-        var extent = new UndoPlan(request, state).check();
+        var extent = new UndoPlan(request, state, state.store().revision()).check();
         return Cost.ofState(
                 Put.OVERHEAD_BYTES * extent.oldKeys() + extent.oldBytes(),
                 RESTORED_KEY_HEAP_BYTES * extent.oldKeys() + 2 * extent.oldKeyBytes());
@@ -59,7 +60,7 @@ public record Undo(UndoRequest request) implements Command {
 
     @Override
     public Effect evaluate(State state, Permissions caller) {
-        var plan = new UndoPlan(request, state);
+        var plan = new UndoPlan(request, state, state.store().revision());
         plan.check();
         var usedLeases = new LinkedHashSet<Long>();
         var quotas = new QuotaCheck(state);

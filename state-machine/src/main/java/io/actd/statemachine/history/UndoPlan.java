@@ -16,7 +16,7 @@ import io.actd.statemachine.lease.LeaseView;
 import io.actd.statemachine.operation.State;
 import java.util.function.Consumer;
 
-/** The changes with which an undo restores its range, as of the store's revision when the plan is created. */
+/** The changes with which an undo restores its range, as of one revision of the store. */
 final class UndoPlan {
     // Other commands wait while an undo is applied. All members must have the same limits.
     static final int MAX_KEYS = 100_000;
@@ -25,17 +25,17 @@ final class UndoPlan {
 
     private static final int MAX_NAMED_KEY_BYTES = 256;
 
-    final long revision;
+    private final long revision;
     private final UndoRequest request;
     private final MvccStore store;
     private final LeaseView leases;
     private final RangeHistory history;
 
-    UndoPlan(UndoRequest request, State state) {
+    UndoPlan(UndoRequest request, State state, long revision) {
         this.request = request;
         this.store = state.store();
         this.leases = LeaseTable.of(state);
-        this.revision = store.revision();
+        this.revision = revision;
         this.history = store.rangeHistory(KeyRange.of(request.getKey(), request.getRangeEnd()));
     }
 

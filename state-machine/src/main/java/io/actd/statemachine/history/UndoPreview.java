@@ -1,5 +1,6 @@
 package io.actd.statemachine.history;
 
+import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.RangeHistory;
 import io.actd.protocol.EtcdError;
@@ -7,20 +8,24 @@ import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
 import io.actd.protocol.mvcc.Event;
+import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
 import io.actd.statemachine.operation.State;
 import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Comparator;
+import java.util.List;
 
 /**
- * Reports what an {@link Undo} would change now, or the error with which its revisions or its size would make it fail. On request it
- * splits the range, and reports only the first step. The client applies each step as an ordinary undo.
+ * Reports what an {@link Undo} would change now, or the error with which its revisions or its size would make it fail. On request, it
+ * splits a range that is too large into steps, each of which the client applies as an ordinary undo.
+ *
+ * @param deadlineNanos the planning of steps stops at this {@code Clock.clientNanoTime}; 0 for never
  */
-public record UndoPreview(UndoRequest request) implements Query, DelegatingOperation {
-    // Well below the limits of an undo, so that other writes wait only briefly for a step.
+public record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, DelegatingOperation {
+    // A step stays well below the limits of an undo, so that other writes wait only briefly for it.
     static final int STEP_KEYS = 10_000;
     private static final long STEP_BYTES = 16 << 20;
     private static final int STEP_RANGE_KEYS = UndoPlan.MAX_RANGE_KEYS / 2;
@@ -35,39 +40,92 @@ public record UndoPreview(UndoRequest request) implements Query, DelegatingOpera
         return new Undo(request);
     }
 
+    /** The steps of a large range take longer to plan than other requests should wait. */
     @Override
     public Cost cost(State state) {
-        return Cost.PAGE;
+        var range = KeyRange.of(request.getKey(), request.getRangeEnd());
+        boolean large =
+                request.getAllowSteps() && state.store().indexedKeys(range, Command.MANY_KEYS) == Command.MANY_KEYS;
+        return large ? Cost.SCAN : Cost.PAGE;
     }
 
     @Override
     public Result read(State state, Permissions caller) {
-        if (request.getSplit() != UndoRequest.Split.ALWAYS) {
-            try {
-                return Result.of(preview(request, state));
-            } catch (RequestException e) {
-                if (e.error() != EtcdError.UNDO_TOO_LARGE || request.getSplit() != UndoRequest.Split.IF_TOO_LARGE)
-                    throw e;
-            }
+        long revision = state.store().revision();
+        var events = new FirstEvents(Changes.limit(request.getLimit()));
+        UndoResponse.Builder response;
+        try {
+            response = preview(new UndoPlan(request, state, revision), events);
+        } catch (RequestException e) {
+            if (e.error() != EtcdError.UNDO_TOO_LARGE || !request.getAllowSteps()) throw e;
+            response = previewSteps(state, revision, events);
         }
-        var next = state.store()
-                .rangeHistory(KeyRange.of(request.getKey(), request.getRangeEnd()))
-                .splitKey(request.getToRevision(), state.store().revision(), STEP_KEYS, STEP_BYTES, STEP_RANGE_KEYS);
-        if (next == null) return Result.of(preview(request, state));
-        return Result.of(
-                preview(request.toBuilder().setRangeEnd(next).build(), state).setNextKey(next));
+        // A compaction may have removed records while they were read.
+        EtcdError.COMPACTED.throwIf(request.getToRevision() < state.store().compactedRevision());
+        return Result.of(response.setHeader(state.header(revision)).addAllEvents(events.list));
     }
 
-    private static UndoResponse.Builder preview(UndoRequest request, State state) {
-        var plan = new UndoPlan(request, state);
+    private static UndoResponse.Builder preview(UndoPlan plan, FirstEvents events) {
         plan.check();
-        var events = new ArrayList<Event>();
-        var bytes = new AtomicLong();
-        var response = plan.forEach(event -> {
-            boolean fits = bytes.addAndGet(event.getSerializedSize()) <= RangeHistory.PAGE_BYTES;
-            if (events.isEmpty() || (fits && events.size() < Changes.limit(request.getLimit()))) events.add(event);
-        });
-        EtcdError.COMPACTED.throwIf(request.getToRevision() < state.store().compactedRevision()); // meanwhile
-        return response.setHeader(state.header(plan.revision)).addAllEvents(events);
+        return plan.forEach(events::add);
+    }
+
+    private UndoResponse.Builder previewSteps(State state, long revision, FirstEvents events) {
+        var total = UndoResponse.newBuilder();
+        var steps = new ArrayList<UndoResponse.Step>();
+        long stepsBytes = 0;
+        for (var key = request.getKey(); !key.isEmpty(); ) {
+            EtcdError.DEADLINE_EXCEEDED.throwIf(
+                    deadlineNanos != 0 && state.clock().clientNanoTime() - deadlineNanos > 0);
+            var step = previewStep(key, state, revision, events);
+            total.setCreated(total.getCreated() + step.getCreated())
+                    .setUpdated(total.getUpdated() + step.getUpdated())
+                    .setDeleted(total.getDeleted() + step.getDeleted())
+                    .setSkipped(total.getSkipped() + step.getSkipped());
+            key = step.getNextKey();
+            if (step.getCreated() + step.getUpdated() + step.getDeleted() == 0) continue;
+            steps.add(step);
+            stepsBytes += step.getSerializedSize();
+            EtcdError.UNDO_TOO_LARGE.throwIf(
+                    stepsBytes > RangeHistory.PAGE_BYTES, "it takes too many steps; undo smaller ranges");
+        }
+        // Steps that add keys come last, so that the others make room within a quota.
+        steps.sort(Comparator.comparing(step -> step.getCreated() > step.getDeleted()));
+        return total.addAllSteps(steps);
+    }
+
+    /** Previews the step that begins at this key. */
+    private UndoResponse.Step previewStep(ByteString key, State state, long revision, FirstEvents events) {
+        var step = UndoResponse.Step.newBuilder().setKey(key);
+        var part = request.toBuilder().setKey(key);
+        var next = state.store()
+                .rangeHistory(KeyRange.of(key, request.getRangeEnd()))
+                .splitKey(request.getToRevision(), revision, STEP_KEYS, STEP_BYTES, STEP_RANGE_KEYS);
+        if (next != null) {
+            step.setNextKey(next);
+            part.setRangeEnd(next);
+        }
+        var counts = preview(new UndoPlan(part.build(), state, revision), events);
+        return step.setCreated(counts.getCreated())
+                .setUpdated(counts.getUpdated())
+                .setDeleted(counts.getDeleted())
+                .setSkipped(counts.getSkipped())
+                .build();
+    }
+
+    /** Keeps as many events as the limit and the size of a page allow, but at least one. */
+    private static final class FirstEvents {
+        final List<Event> list = new ArrayList<>();
+        private final int limit;
+        private long bytes;
+
+        FirstEvents(int limit) {
+            this.limit = limit;
+        }
+
+        void add(Event event) {
+            bytes += event.getSerializedSize();
+            if (list.isEmpty() || (bytes <= RangeHistory.PAGE_BYTES && list.size() < limit)) list.add(event);
+        }
     }
 }

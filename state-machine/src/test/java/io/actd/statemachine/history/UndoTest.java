@@ -79,7 +79,7 @@ class UndoTest {
                 UndoResponse.class,
                 Operations.read(
                         machine.state(),
-                        new UndoPreview(request(to).setDryRun(true).setLimit(2).build())));
+                        new UndoPreview(request(to).setDryRun(true).setLimit(2).build(), 0)));
         assertEquals(List.of(1L, 1L, 1L, 0L), counts(preview));
         assertEquals(2, preview.getEventsCount());
         var applied = undo(to, preview.getHeader().getRevision());
@@ -166,9 +166,7 @@ class UndoTest {
         machine.put("last", "v");
         machine.delete(delete("b", "y"));
         assertEquals(EtcdError.UNDO_TOO_LARGE, errorOf(undo(3, 4)));
-        assertEquals(
-                UndoPreview.STEP_KEYS,
-                preview(request(3), UndoRequest.Split.IF_TOO_LARGE).getCreated());
+        assertEquals(UndoPreview.STEP_KEYS, planSteps(request(3)).getSteps(0).getCreated());
         var cost = new Undo(request(2).setUnchangedSince(4).build())
                 .cost(machine.state().current());
         assertTrue(cost.spaceBytes() > 256L * UndoPlan.MAX_KEYS && cost.heapBytes() > 100L * UndoPlan.MAX_KEYS);
@@ -205,37 +203,44 @@ class UndoTest {
         }
     }
 
-    private UndoResponse preview(UndoRequest.Builder request, UndoRequest.Split split) {
-        var dryRun = request.clone().setDryRun(true).setSplit(split).build();
-        return ok(UndoResponse.class, Operations.read(machine.state(), new UndoPreview(dryRun)));
+    private UndoResponse planSteps(UndoRequest.Builder request) {
+        var dryRun = request.clone().setDryRun(true).setAllowSteps(true).build();
+        return ok(UndoResponse.class, Operations.read(machine.state(), new UndoPreview(dryRun, 0)));
     }
 
     @Test
-    void splitPreview_yieldsStepsThatConflictSeparately() {
-        var puts = txn();
-        for (int i = 0; i < UndoPreview.STEP_KEYS; i++) puts.addSuccess(op(put("k" + i, "v")));
-        machine.apply(command().setTxn(puts.addSuccess(op(put("last", "v")))));
-        machine.delete(delete("b", "y"));
-        assertEquals(
-                bytes(""), preview(request(2), UndoRequest.Split.IF_TOO_LARGE).getNextKey());
-        var first = preview(request(2), UndoRequest.Split.ALWAYS);
-        assertEquals(UndoPreview.STEP_KEYS, first.getCreated());
-        assertEquals(bytes("last"), first.getNextKey());
-        var rest = request(2).setKey(first.getNextKey());
-        assertEquals(bytes(""), preview(rest, UndoRequest.Split.ALWAYS).getNextKey());
+    @Tag("slow")
+    void tooManyBytesForOneUndo_yieldStepsThatConflictSeparately() {
+        var value = "x".repeat(1_000_000);
+        for (int i = 100; i < 120; i++) machine.put("k" + i, value);
+        long before = revision();
+        assertEquals(List.of(), planSteps(request(1)).getStepsList());
+        machine.delete(delete("k", "l"));
+        for (int i = 200; i < 320; i++) machine.put("k" + i, value);
 
-        machine.put("last", "concurrent");
-        var step = request(2).setRangeEnd(first.getNextKey()).setUnchangedSince(3);
-        assertEquals(
-                counts(first),
-                counts(ok(UndoResponse.class, machine.apply(command().setUndo(step)))));
-        assertEquals(EtcdError.UNDO_CONFLICT, errorOf(machine.apply(command().setUndo(rest.setUnchangedSince(3)))));
-        assertEquals(List.of(0L, 1L, 0L, 0L), counts(preview(request(2), UndoRequest.Split.IF_TOO_LARGE)));
-    }
+        var plan = planSteps(request(before));
+        assertEquals(List.of(20L, 0L, 120L, 0L), counts(plan));
+        assertEquals(9, plan.getStepsCount());
+        var restores = plan.getStepsList().getLast(); // the steps that delete keys come first
+        assertEquals(16, restores.getCreated());
+        assertEquals(bytes("k116"), restores.getNextKey());
+        var late = Operations.read(
+                machine.state(),
+                new UndoPreview(
+                        request(before).setDryRun(true).setAllowSteps(true).build(),
+                        System.nanoTime() - 60_000_000_000L));
+        assertEquals(new Outcome.Failure(EtcdError.DEADLINE_EXCEEDED, ""), late);
 
-    @Test
-    void largeValues_endAStepEarly() {
-        for (int i = 10; i < 30; i++) machine.put("k" + i, "x".repeat(1_000_000));
-        assertEquals(bytes("k26"), preview(request(1), UndoRequest.Split.ALWAYS).getNextKey());
+        machine.put("k100", "concurrent");
+        for (var step : plan.getStepsList()) {
+            var part = request(before)
+                    .setKey(step.getKey())
+                    .setUnchangedSince(plan.getHeader().getRevision());
+            if (!step.getNextKey().isEmpty()) part.setRangeEnd(step.getNextKey());
+            var applied = machine.apply(command().setUndo(part));
+            if (step.equals(restores)) assertEquals(EtcdError.UNDO_CONFLICT, errorOf(applied));
+            else assertEquals(step.getDeleted(), ok(UndoResponse.class, applied).getDeleted());
+        }
+        assertEquals(5, machine.state().store().keyCount());
     }
 }

@@ -1,4 +1,4 @@
-// Restores a range to a revision: in one atomic write, or else in steps, each of which has its own preview.
+// Restores a range to a revision: in one atomic write, or else in the steps that the dry run returns.
 import { html, useLayoutEffect, useMemo, useState } from './lib/preact.js';
 import { call, decodeKv, state, update } from './api.js';
 import { rangeFields, showKey } from './bytes.js';
@@ -7,6 +7,7 @@ import { count, plural, time } from './format.js';
 import { Diff } from './values.js';
 
 const PREVIEW_KEYS = 20;
+const PREVIEW_TIMEOUT_MILLIS = 300_000;
 
 /** The sum of a field of some responses. */
 const sum = (parts, field) => parts.reduce((total, part) => total + Number(part[field] ?? 0), 0);
@@ -38,23 +39,13 @@ export function UndoReport({ onContinue }) {
 }
 
 /** Returns the steps that change something, each with its counts and its `request`, and the first events. */
-async function planUndo({ range, revision }, signal, onProgress) {
-  const plan = { steps: [], events: [], skipped: 0 };
-  let rest = { ...rangeFields(range), to_revision: revision };
-  for (let split = 'IF_TOO_LARGE'; rest.key && !signal.aborted; split = 'ALWAYS') {
-    const limit = plan.steps.length ? 1 : PREVIEW_KEYS;
-    const { header, next_key, events = [], ...counts } = await call('actd/undo', { ...rest, dry_run: true, split, limit });
-    if (!plan.steps.length) plan.events = events;
-    const request = { ...rest, range_end: next_key ?? rest.range_end, unchanged_since: header.revision };
-    if (changedKeys(counts)) plan.steps.push({ ...counts, request });
-    plan.skipped += Number(counts.skipped ?? 0);
-    onProgress(changedKeys(...plan.steps));
-    rest = { ...rest, key: next_key };
-  }
-  // Steps that add keys come last, so that the others make room within a quota.
-  const addsKeys = ({ created = 0, deleted = 0 }) => Number(created - deleted > 0);
-  plan.steps.sort((a, b) => addsKeys(a) - addsKeys(b));
-  return plan;
+async function planUndo({ range, revision }) {
+  const whole = { ...rangeFields(range), to_revision: revision };
+  const dryRun = { ...whole, dry_run: true, allow_steps: true, limit: PREVIEW_KEYS };
+  const { header, steps, events = [], ...counts } = await call('actd/undo', dryRun, { timeout: PREVIEW_TIMEOUT_MILLIS });
+  const withRequest = ({ key = whole.key, next_key = whole.range_end, ...step }) =>
+    ({ ...step, request: { ...whole, key, range_end: next_key, unchanged_since: header.revision } });
+  return { steps: (steps ?? (changedKeys(counts) ? [counts] : [])).map(withRequest), events, skipped: Number(counts.skipped ?? 0) };
 }
 
 /** Applies the steps until one fails or the signal is aborted. Calls onProgress with the number of completed steps. */
@@ -89,12 +80,11 @@ export function UndoDialog({ undo, onClose }) {
 
 function UndoAttempt({ undo, onClose, onRetry }) {
   const [failed, setFailed] = useState(false);
-  const [found, setFound] = useState(0);
   const [done, setDone] = useState(null);
   const aborter = useMemo(() => new AbortController(), []);
   useLayoutEffect(() => () => aborter.abort(), []);
   // The preview is never refreshed: the undo must fail if the keys are no longer as the user saw them.
-  const planned = useMemo(() => planUndo(undo, aborter.signal, setFound), []);
+  const planned = useMemo(() => planUndo(undo), []);
   const preview = useQuery(() => planned, []);
   const { steps = [], events, skipped } = preview.data ?? {};
   const total = changedKeys(...steps);
@@ -106,7 +96,6 @@ function UndoAttempt({ undo, onClose, onRetry }) {
   return html`<${Dialog} title="Restore ${undo.name} to revision ${count(undo.revision)}?" action="Change ${plural(total, 'key')}" danger
       disabled=${!total || failed} onConfirm=${apply} onClose=${onClose}>
     <p>This undoes <b>revision ${count(Number(undo.revision) + 1)}${undo.unixMillis && ` of ${time(undo.unixMillis)}`}</b> and all later changes to ${undo.range.end ? 'these keys' : 'this key'}.</p>
-    ${!preview.data && !preview.error && found > 0 && html`<p class="muted" role="status">Found ${plural(found, 'key')} so far…</p>`}
     <${Loaded} query=${{ ...preview, retry: onRetry }}>${() => failed ? html`
       <p><button type="button" onClick=${onRetry}>Preview again</button></p>` : done !== null && steps.length > 1 ? html`
       <p role="status"><${Bar} value=${done} max=${steps.length} /> Step ${done + 1} of ${steps.length}</p>
