@@ -2,6 +2,8 @@ package io.actd.extensions;
 
 import io.actd.statemachine.StateExtension;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * A feature that etcd does not have. An instance has no state, because it serves all members in the process.
@@ -13,6 +15,20 @@ public interface Extension {
     /** Returns what the extension adds to the replicated state. It must not depend on flags, because all members must agree. */
     default List<StateExtension> state() {
         return List.of();
+    }
+
+    /**
+     * Returns values for flags of the core that the operator has left out, by name.
+     *
+     * @throws IllegalArgumentException with a message for the operator
+     */
+    default Map<String, String> defaults(Flags flags) {
+        return Map.of();
+    }
+
+    /** Returns the mode that replaces etcd's manual membership, if the flags ask for it. At most one extension may have one. */
+    default Optional<AutoJoin> autoJoin(Flags flags) {
+        return Optional.empty();
     }
 
     /**

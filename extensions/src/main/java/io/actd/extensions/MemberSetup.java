@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.member.MemberExtensions;
+import io.actd.actors.member.MembershipController;
 import io.actd.grpc.config.ApiExtensions;
 import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.metrics.MetricRegistry;
@@ -47,6 +48,8 @@ public final class MemberSetup {
     private final List<StartTask> servingTasks = new ArrayList<>();
     private final Map<Class<?>, Object> provided = new HashMap<>();
 
+    private MembershipController controller = MembershipController.NONE;
+
     private MemberSetup(Flags flags, MetricRegistry metrics, Environment environment) {
         this.flags = flags;
         this.metrics = metrics;
@@ -79,7 +82,7 @@ public final class MemberSetup {
         return environment;
     }
 
-    /** Serves a method over gRPC and JSON. */
+    /** Serves a method over gRPC and JSON. It replaces a method of the core that has the same name. */
     public void addMethod(RpcMethod<?> method) {
         methods.add(method);
     }
@@ -108,6 +111,11 @@ public final class MemberSetup {
         return message -> all.onEvent(new MemberEvent.FromExtension(message));
     }
 
+    /** Lets actors change the membership without an operator. Only one extension may do that. */
+    public void setMembershipController(MembershipController actors) {
+        controller = actors;
+    }
+
     /** Runs a task when the member has opened its store. The member may have no leader yet, and its store may lag. */
     public void onOpened(StartTask task) {
         openedTasks.add(task);
@@ -130,7 +138,7 @@ public final class MemberSetup {
 
     /** Returns what the extensions add to the state machine and the actors. */
     public MemberExtensions forMember() {
-        return new MemberExtensions(state, memberListeners);
+        return new MemberExtensions(state, memberListeners, controller);
     }
 
     /** Returns what the extensions add to the requests and the transports. */

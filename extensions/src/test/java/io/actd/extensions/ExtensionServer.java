@@ -75,6 +75,11 @@ public final class ExtensionServer {
         }
 
         @Override
+        public boolean isDefault(String name) {
+            return text(name).equals(defaults.get(name));
+        }
+
+        @Override
         public String text(String name) {
             return Objects.requireNonNull(given.getOrDefault(name, defaults.get(name)), name);
         }

@@ -6,29 +6,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.Outcome;
-import io.actd.protocol.api.InternalRaftRequest;
-import io.actd.protocol.api.ManagedUpdate;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberAddResponse;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
-import io.actd.protocol.extension.MembershipSettings;
+import io.actd.statemachine.cluster.ConfChangeRules;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients see of a learner in a managed cluster. */
+/** What clients see of a learner that is a replica. */
 class ReplicaApiTest {
     private TestServer server;
     private TestCalls calls;
@@ -47,13 +43,12 @@ class ReplicaApiTest {
                 .setIsLearner(true)
                 .build();
         var added = server.call("etcdserverpb.Cluster/MemberAdd", add, MemberAddResponse.getDefaultInstance());
-        // Paused, or the leader would remove the learner, which never starts.
-        var enable = ManagedUpdate.newBuilder()
-                .setEnable(MembershipSettings.newBuilder().setVoters(3).setPaused(true));
-        var enabled = new CompletableFuture<Outcome>();
-        replica.propose(
-                replica.internalCommand(InternalRaftRequest.newBuilder().setManagedUpdate(enable)), enabled::complete);
-        enabled.join();
+        replica.state().members().setRules(new ConfChangeRules() {
+            @Override
+            public boolean hasReplicas() {
+                return true;
+            }
+        });
         replica.impersonate(added.getMember().getID());
     }
 

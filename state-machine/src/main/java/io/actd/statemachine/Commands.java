@@ -11,7 +11,6 @@ import io.actd.statemachine.auth.RoleCommands;
 import io.actd.statemachine.auth.TokenAdd;
 import io.actd.statemachine.auth.UserCommands;
 import io.actd.statemachine.cluster.ClusterCommands;
-import io.actd.statemachine.cluster.ManagedCommands;
 import io.actd.statemachine.history.Compact;
 import io.actd.statemachine.history.Undo;
 import io.actd.statemachine.kv.DeleteRange;
@@ -57,9 +56,6 @@ public final class Commands {
             case COMPACTION -> new Compact(entry.getCompaction());
             case UNDO -> new Undo(entry.getUndo());
             case QUOTA_SET -> new QuotaSet(entry.getQuotaSet());
-            case MEMBERSHIP_SET -> new ManagedCommands.Configure(entry.getMembershipSet(), entry.getUnixMillis());
-            case MEMBER_DRAIN -> new ManagedCommands.Drain(entry.getMemberDrain(), entry.getUnixMillis());
-            case MANAGED_UPDATE -> new ManagedCommands.Update(entry.getManagedUpdate(), entry.getUnixMillis());
             case LEASE_GRANT ->
                 new LeaseGrant(entry.getLeaseGrant(), entry.getHeader().getID());
             case LEASE_REVOKE -> new LeaseRevoke(entry.getLeaseRevoke(), entry.getLeaseGrantIdsList());

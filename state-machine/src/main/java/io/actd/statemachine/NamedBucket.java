@@ -38,12 +38,7 @@ public record NamedBucket(Bucket bucket, String name, Content content, String lo
                     Bucket.EXTENSION_13,
                     "revision_times",
                     Content.DATA,
-                    "the times of revisions: history can be read only by revision"),
-            new NamedBucket(
-                    Bucket.EXTENSION_14,
-                    "managed_membership",
-                    Content.MEMBERSHIP,
-                    "managed membership: members are added and removed by hand"));
+                    "the times of revisions: history can be read only by revision"));
 
     private static NamedBucket ofEtcd(Bucket bucket) {
         var content =

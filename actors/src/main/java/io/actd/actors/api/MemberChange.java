@@ -1,7 +1,7 @@
 package io.actd.actors.api;
 
-import io.actd.protocol.api.ManagedChange;
 import io.actd.protocol.api.Member;
+import io.actd.statemachine.cluster.AutomaticChange;
 import io.actd.statemachine.cluster.ConfChanges;
 import java.util.List;
 
@@ -95,35 +95,19 @@ public sealed interface MemberChange {
     }
 
     /**
-     * Adds a replica to a managed cluster. Any member may propose it.
+     * A change that an extension has decided on.
      *
-     * @param replica its name and peer URLs; its id is the id of its disk
-     * @param lostId the member that it replaces, whose disk was lost; 0 if none
+     * @param term if not 0, only this member may append the change, and only as the leader of that term
      */
-    record Join(Member replica, long lostId, long unixMillis) implements MemberChange {
-
+    record Automatic(AutomaticChange change, long term) implements MemberChange {
         @Override
         public long memberId() {
-            return replica.getID();
+            return change.member().getID();
         }
 
         @Override
         public byte[] toEntryData(long requestId) {
-            return ConfChanges.join(requestId, replica, lostId, unixMillis);
-        }
-    }
-
-    /** A promotion, demotion or removal that this member has decided as the leader of {@code term}. No other leader appends it. */
-    record Managed(long term, ManagedChange change) implements MemberChange {
-
-        @Override
-        public long memberId() {
-            return change.getEvent().getMemberId();
-        }
-
-        @Override
-        public byte[] toEntryData(long requestId) {
-            return ConfChanges.managed(requestId, change);
+            return ConfChanges.automatic(requestId, change);
         }
     }
 }

@@ -25,14 +25,14 @@ public interface ReadApi {
         return !learners.isEmpty() && learners.contains(memberId());
     }
 
-    /** Whether this member is a learner of a managed cluster, which serves all requests. */
+    /** Whether this member is a learner that serves all requests. */
     default boolean isReplica() {
         return state().members().isReplica(memberId());
     }
 
     /** Whether this member is a learner that rejects most requests, as in etcd (spec M-14). */
     default boolean isManualLearner() {
-        return isLearner() && !state().members().managed().isEnabled();
+        return isLearner() && !state().members().rules().hasReplicas();
     }
 
     /** Null unless this member is a replica that has run out of space. */

@@ -56,8 +56,8 @@ final class AddressTable {
     /** Adds the peer URLs of one process as far as the limits allow, and returns those that the table now has. */
     List<String> learn(List<String> urls, long nowNanos) {
         var learned = new ArrayList<String>();
-        for (var url : Iterables.limit(urls, JoinAcceptor.MAX_URLS)) {
-            if (!entries.containsKey(url) && (!JoinAcceptor.isUrl(url) || !makeRoom())) continue;
+        for (var url : Iterables.limit(urls, StartContext.MAX_URLS)) {
+            if (!entries.containsKey(url) && (!StartContext.isUrl(url) || !makeRoom())) continue;
             entries.computeIfAbsent(url, absent -> new Entry()).learnedNanos = nowNanos;
             learned.add(url);
         }

@@ -7,7 +7,6 @@ import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.BootstrappingMember;
 import io.actd.protocol.join.ClusterInfoResponse;
-import io.actd.protocol.join.ProcessFlags;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -19,32 +18,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the {@link BootstrapProtocol} among the initial members, all of which must write the same initial entries.
  *
- * <p>With manual membership, the flags give the peer URLs of all initial members. With managed membership, they give only the names,
- * from which the member IDs derive. A member may then restart at another address during the bootstrap. So the members agree on a hash
- * of each disk ID and its peer URLs, instead of the disk ID alone.
+ * <p>If the flags give only the names of the initial members, each member reports its own peer URLs. It may then restart at another
+ * address during the bootstrap. So the members agree on a hash of each disk ID and its peer URLs, instead of the disk ID alone.
  */
 final class Bootstrap {
-    /** Null for manual membership. */
-    private final @Nullable ProcessFlags managed;
+    private final boolean urlsFromFlags;
 
     private final long disk;
     private final long selfId;
     private final boolean initial;
     private final BootstrapProtocol protocol;
 
-    /** By ID. With managed membership, a member has no peer URLs until it has responded. */
+    /** By ID. Unless the flags have its peer URLs, a member has none until it has responded. */
     private final Map<Long, Member> members = new TreeMap<>(Long::compareUnsigned);
 
     private final Map<Long, Long> disks = new TreeMap<>();
 
     Bootstrap(StartFlags flags, long disk) {
-        this.managed = flags.managed();
         this.disk = disk;
-        var all =
-                switch (flags.mode()) {
-                    case StartFlags.Manual manual -> manual.initialMembers();
-                    case StartFlags.Managed(var process) -> named(process);
-                };
+        var all = flags.mode().initialMembers();
+        this.urlsFromFlags = all.stream().anyMatch(member -> member.getPeerURLsCount() > 0);
         all.forEach(member -> members.put(member.getID(), member));
         var self = all.stream()
                 .filter(member -> member.getName().equals(flags.name()))
@@ -52,32 +45,13 @@ final class Bootstrap {
         this.initial = self.isPresent();
         this.selfId = self.map(Member::getID).orElse(0L);
         long agreed = initial ? add(selfId, flags.peerUrls(), disk) : disk;
-        this.protocol = new BootstrapProtocol(clusterId(all), selfId, agreed, members.keySet());
-    }
-
-    /** Returns the ID of the cluster that these members bootstrap. */
-    static long clusterId(Collection<Member> members) {
-        return MemberIds.cluster(members.stream().map(Member::getID).toList());
-    }
-
-    /** Returns the ID of the cluster that these flags bootstrap. */
-    static long clusterId(ProcessFlags flags) {
-        return clusterId(named(flags));
-    }
-
-    private static List<Member> named(ProcessFlags flags) {
-        return flags.getInitialMembersList().stream()
-                .map(name -> Member.newBuilder()
-                        .setID(MemberIds.initial(List.of(name), "," + flags.getToken()))
-                        .setName(name)
-                        .build())
-                .toList();
+        this.protocol = new BootstrapProtocol(ClusterDescription.idOf(all), selfId, agreed, members.keySet());
     }
 
     /** Records what an initial member says about itself, and returns the value that all must agree on. */
     private long add(long memberId, List<String> peerUrls, long itsDisk) {
         var member = Objects.requireNonNull(members.get(memberId));
-        if (managed != null)
+        if (!urlsFromFlags)
             member = member.toBuilder().clearPeerURLs().addAllPeerURLs(peerUrls).build();
         members.put(memberId, member);
         disks.put(memberId, itsDisk);
@@ -85,7 +59,7 @@ final class Bootstrap {
     }
 
     private long hash(Member member, long itsDisk) {
-        return managed == null
+        return urlsFromFlags
                 ? itsDisk
                 : MemberIds.initial(member.getPeerURLsList(), "," + member.getName() + "," + itsDisk);
     }
@@ -99,7 +73,7 @@ final class Bootstrap {
     /** Returns the members in the initial entries of a running cluster; empty if this process cannot reconstruct them. */
     List<Member> initialMembers(ClusterDescription cluster) {
         var initialDisks = cluster.incarnation().initialDisks();
-        var candidates = (managed == null ? members.values() : cluster.members())
+        var candidates = (urlsFromFlags ? members.values() : cluster.members())
                 .stream()
                         .filter(member -> initialDisks.containsKey(member.getID()))
                         .map(member -> member.toBuilder()
@@ -141,12 +115,12 @@ final class Bootstrap {
         responses.forEach(response -> missing.remove(response.getBootstrapping().getMemberId()));
         return missing.values().stream()
                 .map(member ->
-                        member.getName() + (managed == null ? "=" + String.join(",", member.getPeerURLsList()) : ""))
+                        member.getName() + (urlsFromFlags ? "=" + String.join(",", member.getPeerURLsList()) : ""))
                 .sorted()
                 .toList();
     }
 
-    /** Returns whether this is an initial member, and all disks known so far are initial disks of that incarnation. */
+    /** See {@link Joining#resumesBootstrapOf}. */
     boolean resumes(Incarnation incarnation) {
         return initial && incarnation.initialDisks().entrySet().containsAll(disks.entrySet());
     }
@@ -157,6 +131,6 @@ final class Bootstrap {
         if (!protocol.isBootstrapped()) return null;
         var all = List.copyOf(members.values());
         var incarnation = new Incarnation(incarnationId(all, disks), nowMillis, disks);
-        return new StartMember(selfId, clusterId(all), MemberConfig.Start.BOOTSTRAP, all, incarnation);
+        return new StartMember(selfId, ClusterDescription.idOf(all), MemberConfig.Start.BOOTSTRAP, all, incarnation);
     }
 }

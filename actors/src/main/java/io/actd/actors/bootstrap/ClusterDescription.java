@@ -6,6 +6,7 @@ import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterIncarnation;
 import io.actd.protocol.join.ClusterInfoResponse;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -57,7 +58,13 @@ public record ClusterDescription(
                 .putAllDisks(disks);
     }
 
-    static Incarnation decode(ClusterIncarnation message) {
+    /** Returns the ID of the cluster that these members bootstrap. */
+    public static long idOf(Collection<Member> initialMembers) {
+        return MemberIds.cluster(initialMembers.stream().map(Member::getID).toList());
+    }
+
+    /** Converts an incarnation from its form in requests and responses. */
+    public static Incarnation decode(ClusterIncarnation message) {
         return new Incarnation(message.getId(), message.getSince(), message.getInitialDisksMap());
     }
 
@@ -70,7 +77,7 @@ public record ClusterDescription(
     }
 
     /** Returns the peer URLs of a member; empty if the cluster does not have it. */
-    List<String> peerUrlsOf(long memberId) {
+    public List<String> peerUrlsOf(long memberId) {
         return members.stream()
                 .filter(member -> member.getID() == memberId)
                 .flatMap(member -> member.getPeerURLsList().stream())

@@ -65,7 +65,7 @@ public final class ClusterInfoService {
     }
 
     /** One replacement at a time: a rejected proposal would only fill the log. */
-    static boolean isReplacingOther(ClusterTable table, long lost) {
+    public static boolean isReplacingOther(ClusterTable table, long lost) {
         return table.all().stream().anyMatch(other -> other.getID() != lost && table.isAutoPromote(other.getID()));
     }
 

@@ -18,10 +18,10 @@ import java.util.Set;
  * @param peerUrls this member's peer URLs
  * @param age age of the incarnation, by this member's clock
  */
-record DuplicateBootstrapDetector(
+public record DuplicateBootstrapDetector(
         long clusterId, Incarnation incarnation, long disk, Set<Long> voters, Set<String> peerUrls, Duration age) {
     /** Peers that ran during the bootstrap make contact within seconds; the rest of this time allows for a partition. */
-    static final Duration RECENT = Duration.ofMinutes(10);
+    public static final Duration RECENT = Duration.ofMinutes(10);
 
     /** What a response from a member of another incarnation proves. */
     public enum Evidence {
@@ -38,7 +38,7 @@ record DuplicateBootstrapDetector(
      *
      * @param expected see {@link StartContext#isExpectedBy}
      */
-    public Evidence evidence(ClusterInfoResponse response, boolean expected) {
+    Evidence evidence(ClusterInfoResponse response, boolean expected) {
         // Only an incarnation that was bootstrapped, and has not gained a voter since, can be a duplicate.
         if (voters.isEmpty() || !incarnation.initialDisks().keySet().containsAll(voters) || !response.getReady())
             return Evidence.NONE;
@@ -50,31 +50,13 @@ record DuplicateBootstrapDetector(
                 : ifRecovered(other);
     }
 
-    /**
-     * Evaluates any process's response for a member with managed membership. Both clusters may have replaced all their members by
-     * themselves, so voters and URLs prove nothing. Of two clusters with the same token and initial members, the one that was
-     * bootstrapped later stops.
-     */
-    public Evidence managedEvidence(ClusterInfoResponse response) {
-        if (incarnation.initialDisks().isEmpty() || !response.getReady()) return Evidence.NONE;
-        var other = ClusterDescription.of(response);
-        // A restored or converted cluster does not have the ID that its flags would give it.
-        boolean same = other.id() == clusterId || Bootstrap.clusterId(response.getFlags()) == clusterId;
-        long since = other.incarnation().sinceMillis();
-        if (!same || other.incarnation().id() == incarnation.id()) return Evidence.NONE;
-        if (since == 0 || since >= incarnation.sinceMillis()) return ifRecovered(other);
-        // Disks left over from a deleted installation can elect a leader too, but they were not running when this
-        // cluster began.
-        boolean revived = age.compareTo(RECENT) >= 0 && response.getUptimeSeconds() < age.toSeconds();
-        return revived ? Evidence.STALE_PEER : liveness(response);
-    }
-
     /** The survivor of a recovery may have been started after the empty members, but it has the older data. */
-    private static Evidence ifRecovered(ClusterDescription other) {
+    public static Evidence ifRecovered(ClusterDescription other) {
         return other.incarnation().isRecovered() ? Evidence.STALE_PEER : Evidence.NONE;
     }
 
-    private Evidence liveness(ClusterInfoResponse response) {
+    /** Weighs the response of a member of the cluster that this one duplicates. */
+    public Evidence liveness(ClusterInfoResponse response) {
         boolean ranDuringBootstrap = age.compareTo(RECENT) < 0 && response.getUptimeSeconds() > age.toSeconds();
         return response.getHasLeader() || ranDuringBootstrap ? Evidence.LIVE_CLUSTER : Evidence.STALE_PEER;
     }

@@ -7,8 +7,8 @@ import io.actd.protocol.join.ClusterInfoResponse;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The decisions of a {@link Joining} process that depend on whether the membership is manual or managed. Texts are for the operator. */
-sealed interface JoinRules permits ManualJoinRules, ManagedJoinRules {
+/** The decisions of a {@link Joining} process that depend on its {@link MembershipMode}. Texts are for the operator. */
+public interface JoinRules {
     /** Returns why the responding process does not belong to the cluster that the flags describe, or null if it may. */
     @Nullable
     String whyForeign(String address, ClusterInfoResponse response);
@@ -19,6 +19,7 @@ sealed interface JoinRules permits ManualJoinRules, ManagedJoinRules {
     /** Returns the next request to this address, which asks to register the disk once the incarnation to join is certain. */
     ClusterInfoRequest.Builder request(String address);
 
+    /** Handles the request of another process. */
     default void onRequest(ClusterInfoRequest request) {}
 
     /** Handles a response that is not foreign. Returns the member as which this process may start without registering its disk, or null. */

@@ -8,6 +8,7 @@ import io.actd.actors.bootstrap.StartProtocol.Stop;
 import io.actd.actors.bootstrap.StartProtocol.Warn;
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoRequest;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The state of a process without a usable WAL. It asks all addresses, until it has either bootstrapped a cluster together with all
  * other initial members, or an existing cluster has registered its disk. The {@link JoinRules} of its mode say how to ask for that.
  */
-final class Joining implements StartState {
+public final class Joining implements StartState {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** The poll interval once nothing has changed for {@link #LOG_INTERVAL}. */
@@ -32,8 +33,8 @@ final class Joining implements StartState {
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     private final StartContext context;
-    private final long disk;
-    private final boolean rejoins;
+    private final DiskIdentity disk;
+    private final @Nullable Long formerIncarnationId;
     private final PeerIncarnations peers;
     private final Bootstrap bootstrap;
     private final JoinRules rules;
@@ -43,20 +44,35 @@ final class Joining implements StartState {
     private long changedNanos;
     private long loggedNanos;
 
-    /** @param formerIncarnationId null on a first start; otherwise see {@link StartProtocol#rejoin} */
     Joining(StartContext context, DiskIdentity disk, @Nullable Long formerIncarnationId) {
         this.context = context;
-        this.disk = disk.disk();
-        this.rejoins = formerIncarnationId != null;
+        this.disk = disk;
+        this.formerIncarnationId = formerIncarnationId;
         this.peers = new PeerIncarnations(context.addresses::all);
         this.bootstrap = new Bootstrap(context.flags, disk.disk());
-        this.rules = switch (context.flags.mode()) {
-            case StartFlags.Manual manual -> new ManualJoinRules(context, manual, disk.disk(), rejoins, peers);
-            case StartFlags.Managed(var process) ->
-                new ManagedJoinRules(context, process, disk, formerIncarnationId, peers, bootstrap);
-        };
+        this.rules = context.flags.mode().joinRules(context, this);
         this.changedNanos = context.startNanos;
         this.loggedNanos = context.startNanos;
+    }
+
+    /** Returns the identity of the disk when the process started. */
+    public DiskIdentity disk() {
+        return disk;
+    }
+
+    /** Returns null on a first start; otherwise see {@link StartProtocol#rejoin}. */
+    public @Nullable Long formerIncarnationId() {
+        return formerIncarnationId;
+    }
+
+    /** Returns which incarnation each address has reported. */
+    public PeerIncarnations peers() {
+        return peers;
+    }
+
+    /** Returns whether this is an initial member, and all disks known so far are initial disks of that incarnation. */
+    public boolean resumesBootstrapOf(Incarnation incarnation) {
+        return bootstrap.resumes(incarnation);
     }
 
     @Override
@@ -76,13 +92,13 @@ final class Joining implements StartState {
 
     @Override
     public void onConnected(Query query) {
-        if (context.addresses.isConfigured(query.address())) peers.onConnected(query.address());
+        if (context.isConfigured(query.address())) peers.onConnected(query.address());
     }
 
     /** Any server may run at a URL that another process advertises by mistake, so only a configured address is waited for. */
     @Override
     public void onFailure(Query query, boolean connected) {
-        if (connected && context.addresses.isConfigured(query.address())) peers.onTimeout(query.address());
+        if (connected && context.isConfigured(query.address())) peers.onTimeout(query.address());
         else peers.onUnreachable(query.address());
     }
 
@@ -101,8 +117,8 @@ final class Joining implements StartState {
 
     private void onDescribed(ClusterDescription cluster) {
         for (var member : cluster.members()) {
-            context.addresses.learn(member.getPeerURLsList(), context.now.nanos());
-            if (cluster.diskStatus(member, disk) == DiskStatus.REGISTERED) onRegistered(cluster, member);
+            context.addresses.learn(member.getPeerURLsList(), context.nanos());
+            if (cluster.diskStatus(member, disk.disk()) == DiskStatus.REGISTERED) onRegistered(cluster, member);
         }
     }
 
@@ -174,7 +190,7 @@ final class Joining implements StartState {
             return "the other members belong to different cluster incarnations, so this member joins none of them: "
                     + String.join("; ", incarnations)
                     + ". Start the members of the wrong incarnation with empty data directories, or stop them and restart this member";
-        if (rejoins && incarnations.isEmpty())
+        if (formerIncarnationId != null && incarnations.isEmpty())
             return "no member of its cluster responds. If no other member has the data, restore a backup, or follow the advice in the first warning of this start";
         var reason = rules.waitReason();
         if (reason == null) reason = bootstrapConflict();
@@ -187,10 +203,10 @@ final class Joining implements StartState {
 
     private void logWaiting() {
         var reason = "waiting for other members: " + reason();
-        if (!reason.equals(waitReason)) changedNanos = context.now.nanos();
+        if (!reason.equals(waitReason)) changedNanos = context.nanos();
         waitReason = reason;
         if (!context.hasPassed(loggedNanos, changedNanos - loggedNanos > 0 ? MIN_LOG_INTERVAL : LOG_INTERVAL)) return;
-        loggedNanos = context.now.nanos();
+        loggedNanos = context.nanos();
         var errors = new ArrayList<>(context.addresses.errors(address -> true));
         context.responses().forEach((address, response) -> {
             var foreign = rules.whyForeign(address, response);

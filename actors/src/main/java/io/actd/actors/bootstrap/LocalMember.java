@@ -2,6 +2,7 @@ package io.actd.actors.bootstrap;
 
 import io.actd.actors.member.MemberApi;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.join.ClusterInfoResponse;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -23,6 +24,12 @@ public record LocalMember(
         boolean caughtUp,
         boolean awaitsVote,
         boolean hasWrites) {
+    /** Returns whether the responder belongs to the same cluster incarnation. */
+    public boolean isPeer(ClusterInfoResponse response) {
+        return response.hasIncarnation()
+                && response.getIncarnation().getId() == cluster.incarnation().id();
+    }
+
     static LocalMember of(MemberApi member, boolean caughtUp) {
         var state = member.state();
         var cluster = ClusterInfoService.cluster(member);
@@ -36,7 +43,7 @@ public record LocalMember(
                         .filter(member.connections()::isConnected)
                         .collect(Collectors.toSet()),
                 caughtUp,
-                member.isReplica() && state.members().managed().promotes(member.memberId(), voters.size()),
+                member.isReplica() && state.members().rules().promotes(member.memberId()),
                 state.store().revision() > 1
                         || !state.auth().userNames().isEmpty()
                         || !state.auth().roleNames().isEmpty()

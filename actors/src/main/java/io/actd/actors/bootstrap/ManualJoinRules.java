@@ -27,7 +27,7 @@ final class ManualJoinRules implements JoinRules {
     private record MemberKey(long incarnationId, long memberId) {}
 
     private final StartContext context;
-    private final StartFlags.Manual flags;
+    private final ManualMode flags;
     private final long disk;
     private final boolean rejoins;
     private final PeerIncarnations peers;
@@ -45,14 +45,14 @@ final class ManualJoinRules implements JoinRules {
 
     private @Nullable String waitReason;
 
-    ManualJoinRules(StartContext context, StartFlags.Manual flags, long disk, boolean rejoins, PeerIncarnations peers) {
+    ManualJoinRules(StartContext context, ManualMode flags, Joining joining) {
         this.context = context;
         this.flags = flags;
-        this.disk = disk;
-        this.rejoins = rejoins;
-        this.peers = peers;
+        this.disk = joining.disk().disk();
+        this.rejoins = joining.formerIncarnationId() != null;
+        this.peers = joining.peers();
         this.self = Objects.requireNonNull(flags.find(context.flags.name()));
-        this.clusterId = Bootstrap.clusterId(flags.initialMembers());
+        this.clusterId = ClusterDescription.idOf(flags.initialMembers());
     }
 
     @Override
@@ -62,7 +62,7 @@ final class ManualJoinRules implements JoinRules {
                 || id == clusterId
                 || context.isExpectedBy(response)
                 || response.getIncarnation().containsInitialDisks(self.getID())
-                || (flags.existing() && response.hasIncarnation() && context.addresses.isConfigured(address));
+                || (flags.existing() && response.hasIncarnation() && context.isConfigured(address));
         return own
                 ? null
                 : "cluster ID mismatch: " + address + " is in cluster " + MemberIds.hex(id) + ", this member in "
@@ -208,7 +208,7 @@ final class ManualJoinRules implements JoinRules {
     public @Nullable String waitReason() {
         if (waitReason != null && !peers.incarnations().isEmpty()) return waitReason;
         return context.responses().entrySet().stream()
-                .filter(entry -> context.addresses.isConfigured(entry.getKey()))
+                .filter(entry -> context.isConfigured(entry.getKey()))
                 .map(entry -> whyForeign(entry.getKey(), entry.getValue()))
                 .filter(Objects::nonNull)
                 .findFirst()

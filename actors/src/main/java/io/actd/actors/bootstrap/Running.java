@@ -43,12 +43,10 @@ final class Running implements StartState {
 
     private final StartContext context;
     private final long memberId;
-    private final boolean managed;
+    private final RunningRules rules;
 
     /** The response until the member has opened its files. It has an incarnation if the process has started with a WAL. */
     private final ClusterInfoResponse openingResponse;
-
-    private final PeerUrlUpdater urls;
 
     /** Whether a peer has reached this process at an address that the peer also finds after a restart. */
     private boolean reachable;
@@ -65,10 +63,9 @@ final class Running implements StartState {
     Running(StartContext context, long memberId, ClusterInfoResponse openingResponse) {
         this.context = context;
         this.memberId = memberId;
-        this.managed = context.flags.managed() != null;
+        this.rules = context.flags.mode().runningRules(context, memberId);
         this.openingResponse = openingResponse;
-        this.urls = new PeerUrlUpdater(context, memberId);
-        this.warnedNanos = context.now.nanos();
+        this.warnedNanos = context.nanos();
     }
 
     private @Nullable LocalMember member() {
@@ -88,13 +85,17 @@ final class Running implements StartState {
                 && response.getIncarnation().getId() == incarnation().id();
     }
 
+    private boolean watchesAddresses() {
+        return rules.watchesAddresses() || incarnation().isRecovered();
+    }
+
     // ---- requests
 
     @Override
     public void onTick() {
         var member = member();
         if (hasOnlyOldPeers()) {
-            context.addresses.learn(context.flags.peerUrls(), context.now.nanos());
+            context.addresses.learn(context.flags.peerUrls(), context.nanos());
             context.flags.peerUrls().stream().filter(ownAddresses()::contains).forEach(context.reachedAt::add);
         }
         var all = context.addresses.all();
@@ -102,7 +103,7 @@ final class Running implements StartState {
         searching = !due.isEmpty();
         due.forEach(address -> ask(address, true));
         // An address can pass to another process unnoticed, so all of them are asked in turn.
-        if (!all.isEmpty() && (managed || member == null || member.leader() == 0))
+        if (!all.isEmpty() && (rules.watchesAddresses() || member == null || member.leader() == 0))
             ask(all.get(Math.floorMod(ticks++, all.size())), false);
         if (member == null) return;
         member.cluster().members().stream()
@@ -113,16 +114,15 @@ final class Running implements StartState {
     }
 
     /**
-     * Returns the addresses to ask now. They are mainly the vacant ones, at which no connected peer has responded. The leader of a
-     * managed or recovered cluster keeps asking those, because an empty process that starts there might bootstrap a second cluster.
+     * Returns the addresses to ask now. They are mainly the vacant ones, at which no connected peer has responded. The leader keeps
+     * asking those after a recovery, or if the rules say so, because an empty process that starts there might bootstrap a second cluster.
      */
     private List<String> due(LocalMember member) {
-        if (urls.isWaitingForOtherMember(member)) return context.addresses.all();
-        boolean needsDialBack = !isReachable(member) || urls.hasUnreached(member);
+        if (rules.awaitsUrlOfPeer(member)) return context.addresses.all();
+        boolean needsDialBack = !isReachable(member) || rules.hasUnreachedUrl(member);
         boolean incomplete =
                 member.connected().size() + 1 < member.cluster().members().size();
-        boolean leaderSearches =
-                member.leader() == memberId && (managed || incarnation().isRecovered() || incomplete);
+        boolean leaderSearches = member.leader() == memberId && (watchesAddresses() || incomplete);
         if (member.leader() != 0 && !needsDialBack && !leaderSearches) return List.of();
         // A leader asks one of its peers to dial back, and any other member asks the leader.
         var peers = member.connected().stream().sorted().toList();
@@ -157,8 +157,8 @@ final class Running implements StartState {
         var responses = context.addresses.responses();
         for (var address : context.addresses.all()) {
             var response = responses.get(address);
-            if (context.addresses.isConfigured(address)
-                    && (response == null || response.getMemberId() == request.getAbout())) ask(address, false);
+            if (context.isConfigured(address) && (response == null || response.getMemberId() == request.getAbout()))
+                ask(address, false);
         }
     }
 
@@ -171,7 +171,7 @@ final class Running implements StartState {
         var address = query.address();
         if (isPeer(response)) {
             response.getMembersList()
-                    .forEach(listed -> context.addresses.learn(listed.getPeerURLsList(), context.now.nanos()));
+                    .forEach(listed -> context.addresses.learn(listed.getPeerURLsList(), context.nanos()));
             introduce(response.getMemberId());
         }
         if (member == null) return;
@@ -195,7 +195,7 @@ final class Running implements StartState {
                 && !isPeer(response)
                 && (response.getClusterId() == member.cluster().id()
                         || context.isExpectedBy(response)
-                        || ((managed || incarnation().isRecovered()) && context.addresses.isConfigured(address)));
+                        || (watchesAddresses() && context.isConfigured(address)));
     }
 
     private boolean isCopy(ClusterInfoResponse response) {
@@ -208,30 +208,11 @@ final class Running implements StartState {
                 + " with an empty data directory; to move this one, stop it there first";
     }
 
-    /**
-     * With manual membership, a member that has a leader learns of its removal from the log. One without a leader also believes a peer
-     * that was restarted with {@code --force-new-cluster}, but not a copy at an unknown address that was started in that way.
-     */
     private void onRemoved(LocalMember member, String address, ClusterInfoResponse response) {
-        boolean ofRecoveredPeer =
-                response.getClusterId() == member.cluster().id() && context.addresses.isConfigured(address);
-        boolean counts = managed ? isPeer(response) : member.leader() == 0 && (isPeer(response) || ofRecoveredPeer);
-        if (!counts) return;
-        boolean replaced = context.flags.replaceLostDisks() && isReplaced(member, response);
-        var reason = replaced ? new MemberReplacedException() : new MemberRemovedException();
-        context.emit(
-                new Stop(replaced ? Stop.Cause.REPLACED : Stop.Cause.REMOVED, String.valueOf(reason.getMessage())));
-    }
-
-    /** Returns whether another member has this one's place. The advertised URLs prove nothing, because addresses can be swapped. */
-    private boolean isReplaced(LocalMember member, ClusterInfoResponse response) {
-        if (!(context.flags.mode() instanceof StartFlags.Manual manual)) return false;
-        var recorded = member.cluster().peerUrlsOf(memberId);
-        var self = manual.find(context.flags.name());
-        var own = Set.copyOf(recorded.isEmpty() && self != null ? self.getPeerURLsList() : recorded);
-        return !own.isEmpty()
-                && response.getMembersList().stream()
-                        .anyMatch(other -> own.equals(Set.copyOf(other.getPeerURLsList())));
+        var cause = rules.onRemoved(member, address, response);
+        if (cause == null) return;
+        var reason = cause == Stop.Cause.REPLACED ? new MemberReplacedException() : new MemberRemovedException();
+        context.emit(new Stop(cause, String.valueOf(reason.getMessage())));
     }
 
     // ---- decisions
@@ -242,8 +223,8 @@ final class Running implements StartState {
         if (member == null) return this;
         checkDuplicateBootstrap(member);
         if (!member.caughtUp()) return this;
-        if (caughtUpNanos == null) caughtUpNanos = context.now.nanos();
-        var update = urls.nextChange(member);
+        if (caughtUpNanos == null) caughtUpNanos = context.nanos();
+        var update = rules.urlChange(member);
         if (update != null) context.emit(new ChangeMembers(update));
         ready |= isReachable(member) && !member.awaitsVote();
         // A duplicate bootstrap is best detected before the first client writes. Waiting briefly for a peer to dial
@@ -287,15 +268,9 @@ final class Running implements StartState {
                 Set.copyOf(cluster.peerUrlsOf(memberId)),
                 Duration.ofMillis(context.now.epochMillis() - incarnation.sinceMillis()));
         context.responses().forEach((address, response) -> {
-            // Every initial member took part in the bootstrap. If one of them now has another incarnation, its disk is
-            // at fault.
-            boolean ofMember = cluster.members().stream()
-                    .anyMatch(each -> each.getPeerURLsList().contains(address));
-            if (isPeer(response) || (!managed && ofMember)) return;
+            if (isPeer(response)) return;
             boolean stops =
-                    switch (managed
-                            ? detector.managedEvidence(response)
-                            : detector.evidence(response, context.isExpectedBy(response))) {
+                    switch (rules.evidence(detector, member, address, response)) {
                         case NONE -> false;
                         case STALE_PEER -> member.caughtUp() && !member.hasWrites();
                         case LIVE_CLUSTER -> true;
@@ -321,7 +296,7 @@ final class Running implements StartState {
     }
 
     private void warn(LocalMember member) {
-        warnedNanos = context.now.nanos();
+        warnedNanos = context.nanos();
         var missing = member.cluster().members().stream()
                 .filter(each -> member.voters().contains(each.getID()) && each.getID() != memberId)
                 .filter(each -> !member.connected().contains(each.getID()))
@@ -335,7 +310,7 @@ final class Running implements StartState {
                     "cannot reach a quorum, so no leader can be elected; check the network, the peer URLs and their certificates."
                             + " Only if most disks are permanently lost, start one member with --force-new-cluster, or restore a backup",
                     Map.of("waiting-for", missing)));
-        var problem = member.caughtUp() && !isReachable(member) ? unreachable(member) : urls.problem(member);
+        var problem = member.caughtUp() && !isReachable(member) ? unreachable(member) : rules.urlProblem(member);
         if (problem != null) context.emit(new Warn(problem, Map.of()));
         context.responses().forEach((address, response) -> {
             if (isCopy(response)) context.emit(new Warn(describeCopy(address), Map.of()));
@@ -352,9 +327,7 @@ final class Running implements StartState {
         return "no other member has reached this one at its recorded peer URLs ["
                 + String.join(",", member.cluster().peerUrlsOf(memberId)) + "] or at an address in that member's flags"
                 + context.dialBackErrors() + "; do not restart another member before you "
-                + (managed
-                        ? "correct --initial-advertise-peer-urls"
-                        : "correct the URLs with \"actdctl member update\"");
+                + rules.urlAdvice();
     }
 
     @Override

@@ -17,14 +17,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /** What the states of the {@link StartProtocol} share, and the effects of the current step. */
-final class StartContext {
+public final class StartContext {
+    /** The maximum number of peer URLs that are accepted from one process. */
+    public static final int MAX_URLS = 8;
+
+    private static final Pattern URL = Pattern.compile("(http|unix)s?://[^\\p{C},]{1,300}");
     private static final int MAX_ERROR_CHARS = 1000;
 
-    final StartFlags flags;
-    final long processId;
-    final long startNanos;
+    /** What the command line says. */
+    public final StartFlags flags;
+
+    /** Random for each start of a process. */
+    public final long processId;
+
+    /** When the process has started, on the clock of {@link #nanos}. */
+    public final long startNanos;
+
     final AddressTable addresses = new AddressTable();
 
     /** The advertised peer URLs at which another process has reached this one. */
@@ -56,7 +67,28 @@ final class StartContext {
         addresses.update(configured, snapshot.nanos());
     }
 
-    void emit(Effect effect) {
+    /** Returns whether a text from another process is a peer URL of at most 300 characters. */
+    public static boolean isUrl(String text) {
+        return URL.matcher(text).matches();
+    }
+
+    /** Returns the time of the current step, on a monotonic clock. */
+    public long nanos() {
+        return now.nanos();
+    }
+
+    /** Returns whether the address comes from the flags or the membership, and so is found again after a restart. */
+    public boolean isConfigured(String address) {
+        return addresses.isConfigured(address);
+    }
+
+    /** Returns whether another process has reached this one at this advertised URL. */
+    public boolean wasReachedAt(String peerUrl) {
+        return reachedAt.contains(peerUrl);
+    }
+
+    /** Adds an effect to the current step, unless an earlier one has stopped the process. */
+    public void emit(Effect effect) {
         if (!hasStopped()) effects.add(effect);
     }
 
@@ -84,7 +116,7 @@ final class StartContext {
     }
 
     /** Returns the latest response from each address that responds, except for those of this process itself. */
-    Map<String, ClusterInfoResponse> responses() {
+    public Map<String, ClusterInfoResponse> responses() {
         return Maps.filterValues(addresses.responses(), response -> !isOwn(response));
     }
 
@@ -113,11 +145,12 @@ final class StartContext {
     }
 
     /** Returns why another process has last failed to reach this one at its peer URLs, as a clause to append to a message. */
-    String dialBackErrors() {
+    public String dialBackErrors() {
         return dialBackErrors;
     }
 
-    boolean hasPassed(long sinceNanos, Duration duration) {
+    /** Returns whether the duration has passed since that value of {@link #nanos}. */
+    public boolean hasPassed(long sinceNanos, Duration duration) {
         return now.nanos() - sinceNanos >= duration.toNanos();
     }
 }

@@ -74,8 +74,7 @@ public final class StartDriver {
     private final long processId;
     private final long startNanos;
 
-    /** Null for manual membership. */
-    private final @Nullable JoinAcceptor acceptor;
+    private final MembershipMode.JoinHandler joinHandler;
 
     // Confined to the tasks of the host.
     private @Nullable StartProtocol protocol;
@@ -98,9 +97,7 @@ public final class StartDriver {
         this.processId = environment.random().nextLong() | 1;
         this.startNanos = environment.clock().nanoTime();
         this.discoveredNanos = startNanos - DISCOVERY_INTERVAL.toNanos();
-        var managed = flags.managed();
-        this.acceptor =
-                managed == null ? null : new JoinAcceptor(managed, environment.clock(), flags.electionTimeout());
+        this.joinHandler = flags.mode().joinHandler(environment.clock(), flags.electionTimeout());
     }
 
     /** Begins the protocol of a process whose disk has no WAL. */
@@ -195,9 +192,7 @@ public final class StartDriver {
                         TimeUnit.NANOSECONDS.toSeconds(environment.clock().nanoTime() - startNanos));
         if (request.getReplacement() != 0)
             ClusterInfoService.registerDisk(member, request.getAbout(), request.getReplacement());
-        var rejection = acceptor != null && caughtUp && request.hasJoin()
-                ? acceptor.onRequest(request.getJoin(), member)
-                : null;
+        var rejection = caughtUp && request.hasJoin() ? joinHandler.onRequest(request.getJoin(), member) : null;
         return (rejection == null ? response : response.setRejection(rejection)).build();
     }
 

@@ -102,7 +102,7 @@ public final class StartProtocol {
         public enum Cause {
             /** It cannot be a member with these flags or this data. */
             REJECTED,
-            /** The cluster has removed the member, or has drained its name. */
+            /** The cluster has removed the member, or no longer accepts its name. */
             REMOVED,
             /** The cluster considers the member's disk lost, and has given its place to another disk. */
             REPLACED,
@@ -135,7 +135,7 @@ public final class StartProtocol {
      * Begins the start of a former member that needs a new ID. It never bootstraps, and it writes nothing until it is accepted.
      *
      * @param disk a new identity
-     * @param incarnationId with managed membership, the only incarnation for which it gives up its files; 0 for any
+     * @param incarnationId the incarnation that it has belonged to, which its {@link JoinRules} may insist on; 0 for any
      */
     public static StartProtocol rejoin(
             StartFlags flags, long processId, Snapshot now, DiskIdentity disk, long incarnationId) {
@@ -192,7 +192,7 @@ public final class StartProtocol {
 
     /** These requests do not ask the receiver to dial back in turn, because that would never end. */
     private void dialBack(List<String> urls) {
-        context.addresses.learn(urls, context.now.nanos()).forEach(address -> state.ask(address, false));
+        context.addresses.learn(urls, context.nanos()).forEach(address -> state.ask(address, false));
     }
 
     /** Returns what this process says about itself. The description of its cluster comes from the {@link ClusterInfoService}. */
@@ -200,8 +200,8 @@ public final class StartProtocol {
         var response = state.response().toBuilder()
                 .setProcessId(context.processId)
                 .addAllDialBackErrors(context.addresses.errors(request.getDialBackUrlsList()::contains));
-        var managed = context.flags.managed();
-        return (managed == null ? response : response.setFlags(managed)).build();
+        var flags = context.flags.mode().processFlags();
+        return (flags == null ? response : response.setFlags(flags)).build();
     }
 
     /** Returns the time after which the next {@link Tick} is due. */

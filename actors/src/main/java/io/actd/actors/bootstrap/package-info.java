@@ -9,8 +9,10 @@
  *                 │                                        │
  *                 └──── ClusterInfoRequest to each address ┴──▶ StartDriver of another process
  *                                                                 ├─ ClusterInfoService describes its cluster
- *                                                                 └─ JoinAcceptor adds a replica
+ *                                                                 └─ a JoinHandler may add the sender
  * </pre>
+ *
+ * <p>Both states ask the {@link io.actd.actors.bootstrap.MembershipMode} where etcd's rules and those of an extension differ.
  */
 @NullMarked
 package io.actd.actors.bootstrap;

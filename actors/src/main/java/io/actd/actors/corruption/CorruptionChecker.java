@@ -238,7 +238,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         getContext().getLog().error("found data inconsistency with peers; hashes at {}", comparison);
         // The alarm of spec OP-102 names one member, that of OP-103 none.
         boolean ofCompaction = comparison.revision() == lastComparedCompaction;
-        boolean onlyReplicasDiffer = member.state().members().managed().isEnabled() && comparison.votersAgree();
+        boolean onlyReplicasDiffer = member.state().members().rules().hasReplicas() && comparison.votersAgree();
         if (initialCheck == null && !onlyReplicasDiffer)
             repairer.raiseAlarm(ofCompaction ? 0 : Collections.min(members));
         completeInitialCheck(false);

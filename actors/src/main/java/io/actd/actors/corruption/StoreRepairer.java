@@ -100,10 +100,10 @@ final class StoreRepairer {
                 .setAlarm(AlarmType.CORRUPT));
     }
 
-    /** Returns the CORRUPT alarms that name a replica or a removed member of a managed cluster. */
+    /** Returns the CORRUPT alarms that name a replica or a removed member, if the cluster has replicas. */
     List<AlarmMember> alarmsOfFormerVoters() {
         var members = member.state().members();
-        if (!members.managed().isEnabled()) return List.of();
+        if (!members.rules().hasReplicas()) return List.of();
         return member.state().alarms().active(AlarmType.CORRUPT).stream()
                 .filter(alarm -> members.isReplica(alarm.getMemberID()) || members.wasRemoved(alarm.getMemberID()))
                 .toList();

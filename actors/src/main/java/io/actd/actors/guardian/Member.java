@@ -9,6 +9,7 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberRemovedException;
 import io.actd.actors.member.MemberReplacedException;
+import io.actd.actors.member.MembershipController;
 import io.actd.actors.recovery.MemberFiles;
 import io.actd.persistence.wal.WalExtension;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ public final class Member {
     /**
      * The first step of a graceful stop: a leader transfers its leadership, and the member keeps serving. {@code replyTo} is notified
      * within two election timeouts, whether or not the transfer has succeeded. Send it only to a member that is ready.
-     * In a managed cluster, the {@link VoteHandover} comes first.
+     * The actor from {@link MembershipController#beforeStop} runs first, and adds to that time.
      */
     public record PrepareStop(ActorRef<Done> replyTo) implements Command {}
 
@@ -80,8 +81,8 @@ public final class Member {
         INSTANCE
     }
 
-    /** The quorum no longer needs this member, or waiting for that is futile. */
-    record VoteHandoverEnded(PrepareStop prepare) implements Command {}
+    /** The actor from {@link MembershipController#beforeStop} has stopped. */
+    record StopAllowed(PrepareStop prepare) implements Command {}
 
     /** The handover that was started for a {@link PrepareStop} has ended. */
     record StopPrepared(ActorRef<Done> replyTo) implements Command {}
@@ -196,8 +197,11 @@ public final class Member {
                 .onMessage(StoreChecked.class, checked -> onStoreChecked(checked.consistent(), shutdown))
                 .onMessageEquals(Removed.INSTANCE, () -> onRemoved(actors, shutdown))
                 .onMessageEquals(GracePeriodOver.INSTANCE, shutdown::stopActors)
-                .onMessage(PrepareStop.class, shutdown::onPrepareStop)
-                .onMessage(VoteHandoverEnded.class, ended -> shutdown.handOverLeadership(ended.prepare()))
+                .onMessage(
+                        PrepareStop.class,
+                        prepare -> shutdown.onPrepareStop(
+                                prepare, dependencies.extensions().controller()))
+                .onMessage(StopAllowed.class, ended -> shutdown.handOverLeadership(ended.prepare()))
                 .onMessage(StopPrepared.class, shutdown::onStopPrepared)
                 .onMessage(Stop.class, shutdown::onStop)
                 .onSignal(Terminated.class, shutdown::onChildTerminated)
@@ -239,7 +243,7 @@ public final class Member {
         if (removed) return Behaviors.same();
         removed = true;
         var log = context.getLog();
-        if (config.reconfiguration().managed() != null) {
+        if (config.reconfiguration().autoJoin()) {
             shutdown.recordRemoval(new MemberRemovedException()); // the process decides whether it joins again
         } else if (isReplaced(actors.ownPeerUrls())) {
             // Exits as failed, not as removed: the process can restart and rejoin with an empty disk.

@@ -13,7 +13,6 @@ import io.actd.actors.lease.Lessor;
 import io.actd.actors.lease.LessorSettings;
 import io.actd.actors.maintenance.AutoCompactor;
 import io.actd.actors.maintenance.SpaceMonitor;
-import io.actd.actors.managed.MembershipManager;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
@@ -142,7 +141,7 @@ final class MemberActors {
                 statuses,
                 reports,
                 peerList::introduce,
-                startMembershipManager(raftNode)));
+                startMembershipController()));
         var spaceMonitor = SpaceMonitor.create(facade, config, environment.disk(), facade::onSpaceChecked);
         context.spawn(
                 Supervision.supervise(spaceMonitor, environment.failpoints(), SpaceMonitor.ON_FAILURE),
@@ -152,14 +151,12 @@ final class MemberActors {
         for (var child : context.getChildren()) context.watch(child); // the network's actors, too
     }
 
-    /** Starts the manager, since the log may turn on managed membership at any time. Returns the receiver of Pekko Cluster's view. */
-    private Consumer<Reachability> startMembershipManager(ActorRef<RaftNode.Command> raftNode) {
-
-        var manager =
-                spawnRestarting(MembershipManager.create(facade, raftNode, config, dependencies), "membership-manager");
+    /** Returns the receiver of Pekko Cluster's view. */
+    private Consumer<Reachability> startMembershipController() {
+        var onChanged = dependencies.extensions().controller().start(facade, config, this::spawnRestarting);
         return reachability -> {
             facade.publish(reachability);
-            manager.tell(MembershipManager.ReachabilityChanged.INSTANCE);
+            onChanged.run();
         };
     }
 

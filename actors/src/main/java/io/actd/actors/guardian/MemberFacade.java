@@ -308,8 +308,8 @@ final class MemberFacade implements MemberApi {
         submitControlRequest(callback, requestId -> new RaftNode.TransferLeadership(to, requestId));
     }
 
-    /** See {@link RaftNode.FindReplicas}. */
-    void findReplicas(long index, Consumer<Set<Long>> reply) {
+    @Override
+    public void findReplicas(long index, Consumer<Set<Long>> reply) {
         actors().raftNode().tell(new RaftNode.FindReplicas(index, reply));
     }
 

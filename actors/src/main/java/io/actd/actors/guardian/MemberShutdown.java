@@ -1,9 +1,9 @@
 package io.actd.actors.guardian;
 
-import io.actd.actors.managed.VoteHandover;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberRemovedException;
+import io.actd.actors.member.MembershipController;
 import io.actd.actors.recovery.MemberFiles;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,12 +79,11 @@ final class MemberShutdown {
         ready.completeExceptionally(cause);
     }
 
-    Behavior<Member.Command> onPrepareStop(Member.PrepareStop prepare) {
+    Behavior<Member.Command> onPrepareStop(Member.PrepareStop prepare, MembershipController controller) {
         facade.reportStopping(false);
-        if (!facade.state().members().managed().isEnabled()) return handOverLeadership(prepare);
-        context.watchWith(
-                context.spawnAnonymous(VoteHandover.create(facade, electionTimeout, () -> facade.reportStopping(true))),
-                new Member.VoteHandoverEnded(prepare));
+        var delay = controller.beforeStop(facade, electionTimeout, () -> facade.reportStopping(true));
+        if (delay.isEmpty()) return handOverLeadership(prepare);
+        context.watchWith(context.spawnAnonymous(delay.get()), new Member.StopAllowed(prepare));
         return Behaviors.same();
     }
 

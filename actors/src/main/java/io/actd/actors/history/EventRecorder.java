@@ -146,7 +146,8 @@ public final class EventRecorder {
 
     private void recordConfChange(Entry entry, List<Member> before) {
         var table = state.members();
-        if (before.equals(table.all()) || ConfChanges.isManaged(entry.payload().bytes())) return;
+        if (before.equals(table.all())
+                || ConfChanges.isAutomatic(entry.payload().bytes())) return;
         var cause = ConfChanges.isReplacement(entry.payload().bytes()) ? "its disk was lost" : REQUESTED;
         for (var old : before) {
             var now = table.find(old.getID());

@@ -15,8 +15,10 @@ import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.protocol.extension.MemberStatus;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,11 @@ public interface MemberApi extends ProposalApi, ReadApi {
 
     /** Has the leader, which may be another member, run {@link #transferLeadership}. */
     void forwardLeadershipTransfer(long to, ResponseCallback callback);
+
+    /** Passes the IDs of the members whose logs have this index to {@code reply}, which must not block. Only a leader knows any. */
+    default void findReplicas(long index, Consumer<Set<Long>> reply) {
+        reply.accept(Set.of());
+    }
 
     /** The peers that are connected to this member. */
     PeerConnections connections();

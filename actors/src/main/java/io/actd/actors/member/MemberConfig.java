@@ -2,11 +2,9 @@ package io.actd.actors.member;
 
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
-import io.actd.protocol.extension.MembershipSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of one member, created with {@link #builder}. IDs and initial members are already computed
@@ -77,16 +75,15 @@ public record MemberConfig(
      *
      * @param strict whether to reject changes that would leave the cluster without a quorum (spec OP-56, M-7)
      * @param maxLearners maximum number of learners (spec M-5)
-     * @param managed the initial settings of managed membership; null for manual membership
+     * @param autoJoin whether this process joins its cluster without an operator, and may do so again after it was removed
      * @param zone the failure domain of this member; empty if it has none
      */
-    public record Reconfiguration(
-            boolean strict, int maxLearners, @Nullable MembershipSettings managed, String zone) {
+    public record Reconfiguration(boolean strict, int maxLearners, boolean autoJoin, String zone) {
         public static final Reconfiguration DEFAULTS = new Reconfiguration(true, 1);
 
         /** Creates the settings of manual membership. */
         public Reconfiguration(boolean strict, int maxLearners) {
-            this(strict, maxLearners, null, "");
+            this(strict, maxLearners, false, "");
         }
     }
 

@@ -5,9 +5,10 @@ import io.actd.statemachine.StateExtension;
 import java.util.List;
 
 /** What the extensions add to the state machine and the actors of a member. */
-public record MemberExtensions(List<StateExtension> state, List<MemberListener> listeners) {
+public record MemberExtensions(
+        List<StateExtension> state, List<MemberListener> listeners, MembershipController controller) {
     /** For a member that has only what etcd has. */
-    public static final MemberExtensions NONE = new MemberExtensions(List.of(), List.of());
+    public static final MemberExtensions NONE = new MemberExtensions(List.of(), List.of(), MembershipController.NONE);
 
     /** Makes immutable copies of the lists. */
     public MemberExtensions {

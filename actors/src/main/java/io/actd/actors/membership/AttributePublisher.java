@@ -190,8 +190,8 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
         }
         // Connected members report their version within half an election timeout; the rest may never start.
         if (current == null && known.contains(null) && ticks < VERSION_WAIT_TICKS) return;
-        // Members that have bootstrapped a managed cluster support it, even if one fails before it says so.
-        if (current == null && config.reconfiguration().managed() != null)
+        // Members that have bootstrapped in this mode support it, even if one fails before it says so.
+        if (current == null && config.reconfiguration().autoJoin())
             known.replaceAll(version -> version == null ? ServerVersion.of(Feature.MANAGED_MEMBERSHIP) : version);
         var decided = ClusterVersionPolicy.of(current, known);
         if (decided != null) setVersion(decided, current == null);

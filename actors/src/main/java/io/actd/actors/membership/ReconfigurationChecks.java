@@ -28,8 +28,8 @@ public record ReconfigurationChecks(long self, PeerConnections connections) {
             case MemberChange.Promote promote -> promote(voters);
             case MemberChange.Update update -> null;
             case MemberChange.Bind bind -> null;
-            case MemberChange.Managed managed -> null;
-            case MemberChange.Join join -> connections.isConnected(join.lostId()) ? EtcdError.UNHEALTHY : null;
+            case MemberChange.Automatic automatic ->
+                connections.isConnected(automatic.change().replaces()) ? EtcdError.UNHEALTHY : null;
             // The lost member cannot vote anyway. If too few peers remain, they cannot commit the change.
             case MemberChange.Replace replace ->
                 connections.isConnected(replace.memberId()) ? EtcdError.UNHEALTHY : null;

@@ -92,7 +92,7 @@ public final class StatusExchange {
                 .setStopping(stopping)
                 .setAwaitsHandover(awaitsHandover)
                 .setProblem(problem())
-                .setManaged(config.managed() != null)
+                .setManaged(config.autoJoin())
                 .build();
     }
 

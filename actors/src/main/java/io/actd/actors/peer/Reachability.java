@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The peers as Pekko Cluster sees them: advice for managed membership, and a metric. It never affects a quorum.
+ * The peers as Pekko Cluster sees them: advice for a {@code MembershipController}, and a metric. It never affects a quorum.
  *
  * @param joined whether this member has joined the Pekko cluster
  * @param peers sorted by member ID, compared as unsigned

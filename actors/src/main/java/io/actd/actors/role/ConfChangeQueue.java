@@ -36,8 +36,9 @@ final class ConfChangeQueue {
         if (next == null) return null;
         EtcdError error = null;
         if (next.change() instanceof MemberChange.Promote promote) error = checkPromotion(raft, promote.memberId());
-        if (next.change() instanceof MemberChange.Managed managed
-                && (managed.term() != raft.currentTerm() || raft.leader() != self)) error = EtcdError.LEADER_CHANGED;
+        if (next.change() instanceof MemberChange.Automatic(var change, long term)
+                && term != 0
+                && (term != raft.currentTerm() || raft.leader() != self)) error = EtcdError.LEADER_CHANGED;
         if (error == null) return next;
         reject(next, error);
         return null;

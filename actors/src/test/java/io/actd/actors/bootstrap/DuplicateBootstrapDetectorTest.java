@@ -92,37 +92,6 @@ class DuplicateBootstrapDetectorTest {
         other = Incarnation.forced(5, 3_000);
         urlInOther = "http://b:2380";
         assertEquals(STALE_PEER, evidence());
-        assertEquals(STALE_PEER, managedEvidence());
-    }
-
-    private Evidence managedEvidence() {
-        var cluster = new ClusterDescription(otherClusterId, "", List.of(), other, Map.of());
-        return new DuplicateBootstrapDetector(7, own, 11, Set.of(4L, 5L, 6L), Set.of(URL), age)
-                .managedEvidence(response(cluster));
-    }
-
-    @Test
-    void managedClustersWithoutTheirInitialMembers_onlyTheLaterBootstrapStops() {
-        assertEquals(LIVE_CLUSTER, managedEvidence());
-        other = new Incarnation(10, 3_000, Map.of(1L, 10L));
-        assertEquals(NONE, managedEvidence());
-        own = Incarnation.forced(5, 4_000);
-        assertEquals(NONE, managedEvidence());
-    }
-
-    @Test
-    void oldDisksStartedBesideAnEstablishedManagedCluster_doNotStopIt() {
-        age = Duration.ofDays(1);
-        uptimeSeconds = 60;
-        assertEquals(STALE_PEER, managedEvidence());
-        uptimeSeconds = age.toSeconds() + 60;
-        assertEquals(LIVE_CLUSTER, managedEvidence());
-    }
-
-    @Test
-    void managedClusterWithAnotherId_provesNothing() {
-        otherClusterId = 8;
-        assertEquals(NONE, managedEvidence());
     }
 
     @Test

@@ -36,7 +36,7 @@ class ManualJoinTest {
                     .setName(name)
                     .build())
             .toList();
-    private static final long CLUSTER_ID = Bootstrap.clusterId(INITIAL);
+    private static final long CLUSTER_ID = ClusterDescription.idOf(INITIAL);
     private static final Incarnation RUNNING = new Incarnation(0xaa, 1, Map.of(1L, 11L));
 
     private final StartFixture fixture = new StartFixture();
@@ -46,9 +46,8 @@ class ManualJoinTest {
 
     private StartFlags flags(String name) {
         // The name "alias" resolves to the address of a.
-        var mode =
-                new StartFlags.Manual(INITIAL, existing, maxLearners, (one, other) -> Set.of(urls("a"), urls("alias"))
-                        .equals(new HashSet<>(List.of(one, other))));
+        var mode = new ManualMode(INITIAL, existing, maxLearners, (one, other) -> Set.of(urls("a"), urls("alias"))
+                .equals(new HashSet<>(List.of(one, other))));
         return new StartFlags(name, token, urls(name), ELECTION_TIMEOUT, true, false, mode);
     }
 

@@ -28,17 +28,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs instances of the {@link StartProtocol} against each other and against fixed responses. The address of {@code a} is {@code http://a}. */
-final class StartFixture {
-    static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+public final class StartFixture {
+    public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     /** One instance of the protocol, with all effects that it has had. */
-    final class Process {
-        final List<Effect> effects = new ArrayList<>();
-        final StartProtocol protocol;
-        List<String> discovered;
+    public final class Process {
+        public final List<Effect> effects = new ArrayList<>();
+        public final StartProtocol protocol;
+        public List<String> discovered;
 
         @Nullable
-        LocalMember member;
+        public LocalMember member;
 
         private Process(List<String> discovered, Function<Snapshot, StartProtocol> factory) {
             this.discovered = discovered;
@@ -49,28 +49,28 @@ final class StartFixture {
             return new Snapshot(nanos, 1_000_000 + (nanos - START_NANOS) / 1_000_000, member);
         }
 
-        void step(Event event) {
+        public void step(Event event) {
             for (var effect : protocol.step(event, snapshot())) {
                 effects.add(effect);
                 if (effect instanceof Ask(var query)) inFlight.add(() -> deliver(this, query));
             }
         }
 
-        <T extends Effect> List<T> all(Class<T> type) {
+        public <T extends Effect> List<T> all(Class<T> type) {
             return effects.stream().filter(type::isInstance).map(type::cast).toList();
         }
 
-        <T extends Effect> T only(Class<T> type) {
+        public <T extends Effect> T only(Class<T> type) {
             return Iterables.getOnlyElement(all(type));
         }
 
-        void assertWaits(String reason) {
+        public void assertWaits(String reason) {
             assertEquals(List.of(), all(StartProtocol.StartMember.class));
             assertEquals(List.of(), all(StartProtocol.Stop.class));
             assertTrue(protocol.notReadyReason().contains(reason), protocol.notReadyReason());
         }
 
-        List<ClusterInfoRequest> requests() {
+        public List<ClusterInfoRequest> requests() {
             return Lists.transform(all(Ask.class), ask -> ask.query().request());
         }
     }
@@ -78,32 +78,32 @@ final class StartFixture {
     /** The monotonic clock overflows during each test. */
     private static final long START_NANOS = Long.MAX_VALUE - 1_000_000_000L;
 
-    final Map<String, Process> processes = new TreeMap<>();
+    public final Map<String, Process> processes = new TreeMap<>();
 
     /** The addresses at which a fixed response is given. */
-    final Map<String, ClusterInfoResponse.Builder> responses = new TreeMap<>();
+    public final Map<String, ClusterInfoResponse.Builder> responses = new TreeMap<>();
 
     /** The addresses that accept connections, and never respond. */
-    final Set<String> hung = new TreeSet<>();
+    public final Set<String> hung = new TreeSet<>();
 
     private final Queue<Runnable> inFlight = new ArrayDeque<>();
     private long nanos = START_NANOS;
     private long lastProcessId;
 
-    static String url(String name) {
+    public static String url(String name) {
         return "http://" + name;
     }
 
-    static List<String> urls(String... names) {
+    public static List<String> urls(String... names) {
         return Stream.of(names).map(StartFixture::url).toList();
     }
 
-    static Member member(long id, String... names) {
+    public static Member member(long id, String... names) {
         return Member.newBuilder().setID(id).addAllPeerURLs(urls(names)).build();
     }
 
     /** Starts a process at this address, in place of any other. The factory receives a process ID. */
-    Process start(String name, List<String> discovered, BiFunction<Long, Snapshot, StartProtocol> factory) {
+    public Process start(String name, List<String> discovered, BiFunction<Long, Snapshot, StartProtocol> factory) {
         var process = new Process(discovered, now -> factory.apply(++lastProcessId, now));
         responses.remove(url(name));
         processes.put(url(name), process);
@@ -111,7 +111,7 @@ final class StartFixture {
     }
 
     /** Lets a member with a leader respond at this address, and returns its response. */
-    ClusterInfoResponse.Builder respond(String name, ClusterDescription cluster) {
+    public ClusterInfoResponse.Builder respond(String name, ClusterDescription cluster) {
         var response = cluster.toResponse().setHasLeader(true).setProcessId(++lastProcessId);
         processes.remove(url(name));
         responses.put(url(name), response);
@@ -119,7 +119,7 @@ final class StartFixture {
     }
 
     /** Ticks all processes ten times a second. */
-    void runSeconds(double seconds) {
+    public void runSeconds(double seconds) {
         for (int i = 0; i < seconds * 10; i++) {
             for (var process : processes.values()) {
                 process.step(new StartProtocol.Discovered(process.discovered));

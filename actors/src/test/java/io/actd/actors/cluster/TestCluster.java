@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.MemberExtensions;
 import io.actd.actors.peer.InMemoryNetwork;
 import io.actd.actors.peer.PeerConfig;
 import io.actd.protocol.Feature;
@@ -32,8 +33,8 @@ import java.util.stream.LongStream;
  * Members in one JVM, each with its own actor system and files, on a network that can be partitioned. After every test
  * the stores of all running members must be equal.
  */
-final class TestCluster implements AutoCloseable {
-    static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
+public final class TestCluster implements AutoCloseable {
+    public static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
     /** For tests that need time to pass, but no election. */
     private static final Duration LONG_ELECTION_TIMEOUT = Duration.ofSeconds(3);
 
@@ -80,10 +81,16 @@ final class TestCluster implements AutoCloseable {
         return ofThree(dir, UNCHECKED, checks, ELECTION_TIMEOUT);
     }
 
-    /** Bootstraps three members whose leader outlasts the pauses of a busy machine. */
-    static TestCluster withStableLeader(
-            Path dir, MemberConfig.Reconfiguration reconfiguration, CorruptionCheckSettings checks) {
-        return ofThree(dir, reconfiguration, checks, LONG_ELECTION_TIMEOUT);
+    /** Bootstraps three members with these extensions. Their leader outlasts the pauses of a busy machine. */
+    public static TestCluster withExtensions(
+            Path dir,
+            MemberConfig.Reconfiguration reconfiguration,
+            CorruptionCheckSettings checks,
+            MemberExtensions extensions) {
+        var cluster = new TestCluster(dir, reconfiguration, LONG_ELECTION_TIMEOUT);
+        cluster.corruptionChecks = checks;
+        cluster.addThree(VERSION, VERSION, VERSION).all().forEach(member -> member.extensions = extensions);
+        return started(cluster);
     }
 
     /** Bootstraps three members, and pauses their {@link #clock}. So no lease expires, no request times out and no election starts. */
@@ -178,7 +185,7 @@ final class TestCluster implements AutoCloseable {
         return Member.newBuilder().setID(id).setName("m" + id).addPeerURLs(url).build();
     }
 
-    static String urlOf(long id) {
+    public static String urlOf(long id) {
         return "http://127.0.0.1:" + (23800 + id);
     }
 
@@ -243,7 +250,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** The leader, once all running members that can hear it agree. */
-    TestMember leader() {
+    public TestMember leader() {
         return leaderAmong(up());
     }
 
@@ -264,7 +271,7 @@ final class TestCluster implements AutoCloseable {
         return up().stream().filter(m -> m != leader).toList();
     }
 
-    TestMember follower() {
+    public TestMember follower() {
         return followers().getFirst();
     }
 
@@ -282,7 +289,7 @@ final class TestCluster implements AutoCloseable {
         network.isolate(one.id);
     }
 
-    static void await(String what, BooleanSupplier condition) {
+    public static void await(String what, BooleanSupplier condition) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) throw new AssertionError("not yet: " + what);
@@ -290,12 +297,12 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    void awaitAll(String what, Predicate<TestMember> condition) {
+    public void awaitAll(String what, Predicate<TestMember> condition) {
         await(what, () -> up().stream().allMatch(condition));
     }
 
     /** Waits until all running members have applied the same entries, and checks that their stores are equal. */
-    void assertAllEqual() {
+    public void assertAllEqual() {
         Set<StoreState> states = new HashSet<>();
         await("everything applied", () -> {
             long index = leader().api().status().commitIndex();

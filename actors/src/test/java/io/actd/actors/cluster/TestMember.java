@@ -83,18 +83,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * One member of a {@link TestCluster}, with the requests of its clients. It may be stopped and started several times.
  */
-final class TestMember {
+public final class TestMember {
     private static final int SECONDS = 60;
     /** Several members share the heap of the test. */
     private static final long HEAP_BYTES = 256 << 20;
     /** Small, so that segments are deleted after a snapshot. */
     private static final long WAL_SEGMENT_BYTES = 16 << 10;
 
-    final long id;
+    public final long id;
     /** Failpoints at which it can crash; kept across restarts. */
     final Failpoints failpoints = new Failpoints();
     /** The metrics that it reports; kept across restarts. */
     final RecordedMetrics metrics = new RecordedMetrics();
+
+    /** Takes effect at the next start. */
+    MemberExtensions extensions = MemberExtensions.NONE;
 
     private final MemberConfig config;
     private final Clock clock;
@@ -137,7 +140,7 @@ final class TestMember {
                 new StorageSettings(BackendFactory.NATIVE, WAL_SEGMENT_BYTES),
                 peers,
                 metrics,
-                MemberExtensions.NONE);
+                extensions);
         system = ActorSystem.create(
                 Member.create(config, parts, opened::complete, ready), "actd", BootstrapSetup.create(systemConfig));
         try {
@@ -161,7 +164,7 @@ final class TestMember {
         return Objects.requireNonNull(system, "not started");
     }
 
-    MemberApi api() {
+    public MemberApi api() {
         return awaitResult(ready);
     }
 
@@ -195,7 +198,7 @@ final class TestMember {
                 && !system.getWhenTerminated().toCompletableFuture().isDone();
     }
 
-    void stop() {
+    public void stop() {
         awaitResult(stopLater());
         awaitExit();
     }
@@ -229,14 +232,14 @@ final class TestMember {
 
     // ---- clients
 
-    CompletableFuture<Outcome> propose(Consumer<InternalRaftRequest.Builder> content) {
+    public CompletableFuture<Outcome> propose(Consumer<InternalRaftRequest.Builder> content) {
         var request = InternalRaftRequest.newBuilder()
                 .setHeader(RequestHeader.newBuilder().setID(api().nextRequestId()));
         content.accept(request);
         return ask(callback -> api().propose(CommandPayload.of(request.build()), callback));
     }
 
-    CompletableFuture<Outcome> put(String key, String value) {
+    public CompletableFuture<Outcome> put(String key, String value) {
         return put(key, value, 0);
     }
 
@@ -248,7 +251,7 @@ final class TestMember {
     }
 
     /** A linearizable get; the value, empty if there is none. */
-    CompletableFuture<Outcome> get(String key) {
+    public CompletableFuture<Outcome> get(String key) {
         return ask(callback -> api().linearizableRead(new ReadTask() {
             @Override
             public void run() {
@@ -262,12 +265,12 @@ final class TestMember {
         }));
     }
 
-    String valueOf(String key) {
+    public String valueOf(String key) {
         return value(ok(RangeResponse.class, get(key)));
     }
 
     /** The value in this member's store, read serializably. */
-    String localValueOf(String key) {
+    public String localValueOf(String key) {
         return value((RangeResponse) ((Outcome.Success) range(key)).response());
     }
 
@@ -283,7 +286,7 @@ final class TestMember {
         return response.getKvsCount() == 0 ? "" : response.getKvs(0).getValue().toStringUtf8();
     }
 
-    CompletableFuture<Outcome> grant(long lease, long seconds) {
+    public CompletableFuture<Outcome> grant(long lease, long seconds) {
         return propose(request -> request.setLeaseGrant(
                 LeaseGrantRequest.newBuilder().setID(lease).setTTL(seconds)));
     }
@@ -297,7 +300,7 @@ final class TestMember {
         return ask(callback -> api().proposeInTerm(term, CommandPayload.of(request), callback));
     }
 
-    CompletableFuture<Outcome> keepAliveLater(long lease) {
+    public CompletableFuture<Outcome> keepAliveLater(long lease) {
         return ask(callback -> api().keepAlive(lease, callback));
     }
 
@@ -312,7 +315,7 @@ final class TestMember {
                         key -> {});
     }
 
-    CompletableFuture<Outcome> change(MemberChange change) {
+    public CompletableFuture<Outcome> change(MemberChange change) {
         return ask(callback -> api().changeMembers(change, callback));
     }
 
@@ -326,12 +329,12 @@ final class TestMember {
         TestCluster.await(text, () -> hasEvent(text));
     }
 
-    CompletableFuture<Outcome> transferTo(long to) {
+    public CompletableFuture<Outcome> transferTo(long to) {
         return ask(callback -> api().transferLeadership(to, TransferReason.REQUESTED, callback));
     }
 
     /** The values put to that key from a revision on, as a watch on this member reports them. */
-    List<String> watch(String key, long fromRevision) {
+    public List<String> watch(String key, long fromRevision) {
         var values = new CopyOnWriteArrayList<String>();
         var opened = new CompletableFuture<ActorRef<WatchStream.Command>>();
         api().watchHub()
@@ -423,7 +426,7 @@ final class TestMember {
         return response;
     }
 
-    static <T> T awaitResult(CompletableFuture<T> response) {
+    public static <T> T awaitResult(CompletableFuture<T> response) {
         return response.orTimeout(SECONDS, TimeUnit.SECONDS).join();
     }
 
@@ -433,7 +436,7 @@ final class TestMember {
                 .response());
     }
 
-    static void ok(CompletableFuture<Outcome> response) {
+    public static void ok(CompletableFuture<Outcome> response) {
         Outcome outcome = awaitResult(response);
         assertInstanceOf(Outcome.Success.class, outcome, outcome::toString);
     }

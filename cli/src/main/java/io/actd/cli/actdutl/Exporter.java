@@ -81,7 +81,7 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
     /** Describes why etcd would apply an entry differently; null if it would not. */
     static @Nullable String actdFeature(Entry entry, boolean hasQuotas) {
         if (entry.type() == Entry.Type.CONF_CHANGE) {
-            if (ConfChanges.isManaged(entry.payload().bytes())) return "is a change of managed membership";
+            if (ConfChanges.isAutomatic(entry.payload().bytes())) return "is a change of managed membership";
             return ConfChanges.isReplacement(entry.payload().bytes()) ? "replaces a member whose disk was lost" : null;
         }
         var command = CommandPayload.decode(entry.payload());

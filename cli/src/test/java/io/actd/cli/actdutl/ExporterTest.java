@@ -9,15 +9,16 @@ import io.actd.node.Actd;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
-import io.actd.protocol.api.ManagedChange;
+import io.actd.protocol.api.Member;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
-import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.UndoRequest;
+import io.actd.protocol.wal.ConfChange;
 import io.actd.raft.Entry;
 import io.actd.raft.Payload;
 import io.actd.statemachine.CommandPayload;
+import io.actd.statemachine.cluster.AutomaticChange;
 import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
@@ -64,13 +65,9 @@ class ExporterTest {
 
     @Test
     void unappliedDemotion_isRefused() {
-        var event = MembershipEvent.newBuilder()
-                .setAction(MembershipEvent.Action.DEMOTE)
-                .setMemberId(2);
-        assertEquals(
-                "is a change of managed membership",
-                refusal(ConfChanges.managed(
-                        1, ManagedChange.newBuilder().setEvent(event).build())));
+        var voter = Member.newBuilder().setID(2).build();
+        var demotion = new AutomaticChange(ConfChange.Type.AddLearnerNode, voter, 0, ByteString.copyFromUtf8("reason"));
+        assertEquals("is a change of managed membership", refusal(ConfChanges.automatic(1, demotion)));
         assertNull(refusal(ConfChanges.remove(1, 2)));
     }
 

@@ -1,12 +1,12 @@
 package io.actd.node.config;
 
 import io.actd.actors.peer.PeerMessage;
+import io.actd.extensions.Url;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FeatureGate;
 import io.actd.node.flag.Flag;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
-import io.actd.node.flag.Url;
 import io.actd.node.tls.CipherSuites;
 import io.actd.protocol.GoDuration;
 import java.util.List;
@@ -35,13 +35,13 @@ public final class ConfigValidator {
      *
      * @throws ConfigException for the first rule that is violated
      */
-    public static void check(FlagValues settings) throws ConfigException {
+    public static void check(FlagValues given) throws ConfigException {
+        var settings = given.withExtensionDefaults();
         var validator = new ConfigValidator(settings);
         validator.checkAdvertisedClientUrls();
         validator.checkListenUrls();
         validator.checkAdvertiseUrls();
         validator.checkBootstrapMethod();
-        ManagedFlags.of(settings);
         validator.checkRaftTiming();
         CompactionRetention.of(settings);
         validator.checkTlsVersions();
@@ -62,9 +62,7 @@ public final class ConfigValidator {
 
     /** V3. */
     private void checkAdvertisedClientUrls() throws ConfigException {
-        if (settings.isSet("listen-client-urls")
-                && !settings.isSet("advertise-client-urls")
-                && !ManagedFlags.isEnabled(settings)) {
+        if (settings.isSet("listen-client-urls") && !settings.isSet("advertise-client-urls")) {
             throw new ConfigException(
                     "--advertise-client-urls is required when --listen-client-urls is set explicitly");
         }
@@ -313,7 +311,7 @@ public final class ConfigValidator {
 
     /** V20 and the thresholds of spec operations.md §2.1. */
     private void warnAboutValues() {
-        if (settings.text("name").equals("default") && !ManagedFlags.isEnabled(settings)) {
+        if (settings.text("name").equals("default")) {
             log.atWarn()
                     .addKeyValue("name", "default")
                     .log("the member has the default name, set --name to tell members apart");

@@ -1,7 +1,7 @@
 package io.actd.node.config;
 
-import io.actd.node.flag.BadValueException;
-import io.actd.node.flag.Url;
+import io.actd.extensions.BadValueException;
+import io.actd.extensions.Url;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;

@@ -1,8 +1,10 @@
 package io.actd.node.config;
 
+import io.actd.actors.bootstrap.ManualMode;
+import io.actd.actors.bootstrap.MembershipMode;
 import io.actd.actors.bootstrap.StartFlags;
+import io.actd.extensions.Url;
 import io.actd.node.flag.ConfigException;
-import io.actd.node.flag.Url;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
@@ -109,9 +111,9 @@ public final class InitialCluster {
     /** Returns the input of the start protocol, without checking the flags. All initial members compute the same IDs (spec OP-38). */
     public static StartFlags startFlags(NodeConfig config) {
         var bootstrap = config.bootstrap();
-        StartFlags.Mode mode = bootstrap.managed().isPresent()
-                ? new StartFlags.Managed(bootstrap.managed().get().process())
-                : new StartFlags.Manual(
+        MembershipMode mode = bootstrap.autoJoin().isPresent()
+                ? bootstrap.autoJoin().get()
+                : new ManualMode(
                         new InitialCluster(config).initialMembers(),
                         bootstrap.existing(),
                         config.member().reconfiguration().maxLearners(),

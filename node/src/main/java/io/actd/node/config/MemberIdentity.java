@@ -2,7 +2,7 @@ package io.actd.node.config;
 
 import io.actd.actors.bootstrap.StartProtocol;
 import io.actd.actors.member.MemberConfig.Start;
-import io.actd.node.flag.Url;
+import io.actd.extensions.Url;
 import io.actd.protocol.api.Member;
 import java.util.Collection;
 import java.util.List;

@@ -1,7 +1,9 @@
 package io.actd.node.config;
 
 import io.actd.actors.member.MemberConfig;
+import io.actd.extensions.AutoJoin;
 import io.actd.extensions.Extension;
+import io.actd.extensions.Url;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.node.extension.Extensions;
 import io.actd.node.flag.CommandLine;
@@ -9,7 +11,6 @@ import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FeatureGate;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
-import io.actd.node.flag.Url;
 import io.actd.node.flag.UsageException;
 import io.actd.node.log.AuditSettings;
 import io.actd.node.tls.TlsSettings;
@@ -62,7 +63,7 @@ public record NodeConfig(
      * @param forceNew keep the data and remove all other members (spec OP-52)
      * @param replaceLostDisks whether a member that lost its disk rejoins automatically
      * @param discovery the discovery cluster; empty if {@code initialCluster} lists all initial members
-     * @param managed empty for manual membership
+     * @param autoJoin empty for manual membership
      */
     public record Bootstrap(
             Map<String, List<Url>> initialCluster,
@@ -71,7 +72,7 @@ public record NodeConfig(
             boolean forceNew,
             boolean replaceLostDisks,
             Optional<DiscoveryFlags> discovery,
-            Optional<ManagedFlags> managed) {}
+            Optional<AutoJoin> autoJoin) {}
 
     /** The parts of the {@link ApiConfig} that need no files. */
     public record Api(
@@ -122,7 +123,7 @@ public record NodeConfig(
                 bootstrap.forceNew(),
                 bootstrap.replaceLostDisks(),
                 Optional.empty(),
-                bootstrap.managed());
+                bootstrap.autoJoin());
         return new NodeConfig(name, urls, updated, member, backend, api, security, observability, gates, flags);
     }
 
@@ -142,7 +143,7 @@ public record NodeConfig(
      * @throws ConfigException if the SRV lookup fails, or the auth or audit flags are invalid
      */
     public static NodeConfig of(FlagValues flags) throws ConfigException {
-        return new NodeConfigReader(flags).read();
+        return new NodeConfigReader(flags.withExtensionDefaults()).read();
     }
 
     /**

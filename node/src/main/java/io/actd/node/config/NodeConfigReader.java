@@ -3,6 +3,8 @@ package io.actd.node.config;
 import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberConfig.Reconfiguration;
+import io.actd.extensions.AutoJoin;
+import io.actd.extensions.Url;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.node.config.NodeConfig.Api;
 import io.actd.node.config.NodeConfig.Bootstrap;
@@ -11,12 +13,10 @@ import io.actd.node.config.NodeConfig.Urls;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FeatureGate;
 import io.actd.node.flag.FlagValues;
-import io.actd.node.flag.Url;
 import io.actd.persistence.backend.StorageEngine;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.wal.Wal;
 import io.actd.protocol.api.Member;
-import io.actd.protocol.extension.MembershipSettings;
 import io.actd.statemachine.operation.RequestLimits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +25,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Converts validated flag values to a {@link NodeConfig}, and substitutes the defaults that etcd uses for 0. */
 record NodeConfigReader(FlagValues flags) {
@@ -39,13 +38,13 @@ record NodeConfigReader(FlagValues flags) {
     private static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
 
     NodeConfig read() throws ConfigException {
-        var managed = ManagedFlags.of(flags);
-        var name = managed.map(given -> given.process().getName()).orElse(flags.text("name"));
-        var member = member(managed.map(ManagedFlags::settings).orElse(null));
+        var autoJoin = flags.autoJoin();
+        var name = flags.text("name");
+        var member = member(autoJoin);
         return new NodeConfig(
                 name,
                 urls(),
-                bootstrap(name, member.walDir(), managed),
+                bootstrap(name, member.walDir(), autoJoin),
                 member,
                 backend(),
                 api(member),
@@ -55,18 +54,18 @@ record NodeConfigReader(FlagValues flags) {
                 flags);
     }
 
-    private Urls urls() throws ConfigException {
+    private Urls urls() {
         return new Urls(
                 flags.urls("listen-peer-urls"),
                 flags.urls("listen-client-urls"),
                 flags.urls("listen-client-http-urls"),
                 flags.urls("listen-metrics-urls"),
                 flags.urls("listen-management-urls"),
-                ManagedFlags.advertised(flags, "initial-advertise-peer-urls", "listen-peer-urls"),
-                ManagedFlags.advertised(flags, "advertise-client-urls", "listen-client-urls"));
+                flags.urls("initial-advertise-peer-urls"),
+                flags.urls("advertise-client-urls"));
     }
 
-    private MemberConfig member(@Nullable MembershipSettings managed) throws ConfigException {
+    private MemberConfig member(Optional<AutoJoin> autoJoin) throws ConfigException {
         var dataDir = Path.of(flags.optional("data-dir").orElse(flags.text("name") + ".etcd"));
         long quota = flags.number("quota-backend-bytes");
         long batchLimit = flags.number("compaction-batch-limit");
@@ -92,8 +91,8 @@ record NodeConfigReader(FlagValues flags) {
                 .reconfiguration(new Reconfiguration(
                         flags.bool("strict-reconfig-check"),
                         clamp(flags.number("max-learners")),
-                        managed,
-                        flags.text("zone")))
+                        autoJoin.isPresent(),
+                        autoJoin.map(AutoJoin::zone).orElse("")))
                 .corruptionChecks(corruptionChecks())
                 .build();
     }
@@ -138,7 +137,7 @@ record NodeConfigReader(FlagValues flags) {
     }
 
     /** Without {@code --initial-cluster} or discovery, the cluster consists of this member alone (spec OP-34). */
-    private Bootstrap bootstrap(String name, Path walDir, Optional<ManagedFlags> managed) throws ConfigException {
+    private Bootstrap bootstrap(String name, Path walDir, Optional<AutoJoin> autoJoin) throws ConfigException {
         var discovery = DiscoveryFlags.of(flags);
         return new Bootstrap(
                 initialMembers(name, walDir),
@@ -147,7 +146,7 @@ record NodeConfigReader(FlagValues flags) {
                 flags.bool("force-new-cluster"),
                 flags.bool("replace-lost-disks"),
                 discovery,
-                managed);
+                autoJoin);
     }
 
     private Map<String, List<Url>> initialMembers(String name, Path walDir) throws ConfigException {

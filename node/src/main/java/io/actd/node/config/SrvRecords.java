@@ -1,8 +1,8 @@
 package io.actd.node.config;
 
-import io.actd.node.flag.BadValueException;
+import io.actd.extensions.BadValueException;
+import io.actd.extensions.Url;
 import io.actd.node.flag.ConfigException;
-import io.actd.node.flag.Url;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

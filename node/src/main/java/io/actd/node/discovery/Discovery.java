@@ -1,8 +1,8 @@
 package io.actd.node.discovery;
 
+import io.actd.extensions.BadValueException;
+import io.actd.extensions.Url;
 import io.actd.node.config.DiscoveryFlags;
-import io.actd.node.flag.BadValueException;
-import io.actd.node.flag.Url;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.mvcc.KeyValue;
 import io.grpc.StatusRuntimeException;

@@ -3,6 +3,7 @@ package io.actd.node.extension;
 import io.actd.extensions.Extension;
 import io.actd.extensions.console.ConsoleExtension;
 import io.actd.extensions.inspection.InspectionExtension;
+import io.actd.extensions.managed.ManagedExtension;
 import io.actd.extensions.plainhttp.PlainHttpExtension;
 import io.actd.extensions.registry.RegistryExtension;
 import io.actd.statemachine.StateExtension;
@@ -13,11 +14,15 @@ public final class Extensions {
     /** The extensions, in the order in which their listeners and apply steps run. */
     public static final List<Extension> ALL = List.of(
             // These have replicated state.
+            new ManagedExtension(),
 
             // These observe the member and its calls.
 
             // These only serve clients.
-            new InspectionExtension(), new RegistryExtension(), new PlainHttpExtension(), new ConsoleExtension());
+            new InspectionExtension(),
+            new RegistryExtension(),
+            new PlainHttpExtension(),
+            new ConsoleExtension());
 
     private Extensions() {}
 

@@ -1,5 +1,6 @@
 package io.actd.node.flag;
 
+import io.actd.extensions.BadValueException;
 import java.util.List;
 
 /** Parses a command line with the syntax of Go's flag package (spec OP-1). */

@@ -1,5 +1,6 @@
 package io.actd.node.flag;
 
+import io.actd.extensions.BadValueException;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.net.DatagramSocket;

@@ -1,5 +1,6 @@
 package io.actd.node.flag;
 
+import io.actd.extensions.BadValueException;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.actd.node.flag;
 
 import com.google.common.base.Enums;
+import io.actd.extensions.BadValueException;
 import io.actd.protocol.api.LeaseCheckpoint;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.actd.node.flag;
 
+import io.actd.extensions.BadValueException;
+import io.actd.extensions.Url;
 import io.actd.protocol.GoDuration;
 import java.math.BigInteger;
 import java.util.List;

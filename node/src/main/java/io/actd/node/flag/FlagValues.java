@@ -1,5 +1,7 @@
 package io.actd.node.flag;
 
+import io.actd.extensions.AutoJoin;
+import io.actd.extensions.BadValueException;
 import io.actd.extensions.Extension;
 import io.actd.extensions.Flags;
 import io.actd.extensions.MemberSetup;
@@ -61,6 +63,27 @@ public final class FlagValues implements Flags {
         return table.extensions();
     }
 
+    /** Returns a copy in which the defaults that the extensions have for these values count as set. */
+    public FlagValues withExtensionDefaults() throws ConfigException {
+        var copy = new FlagValues(table);
+        copy.given.putAll(given);
+        copy.usedNames.addAll(usedNames);
+        copy.deprecatedGates.append(deprecatedGates);
+        try {
+            for (var extension : extensions()) copy.given.putAll(extension.defaults(this));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(String.valueOf(e.getMessage()));
+        }
+        return copy;
+    }
+
+    /** Returns the mode with which an extension replaces manual membership; empty if none does. */
+    public Optional<AutoJoin> autoJoin() {
+        return extensions().stream()
+                .flatMap(extension -> extension.autoJoin(this).stream())
+                .findFirst();
+    }
+
     /** Sets up those extensions with these values, for one start of a member. */
     public MemberSetup setUpExtensions(MetricRegistry metrics, Environment environment) {
         return MemberSetup.of(extensions(), this, metrics, environment);
@@ -86,6 +109,11 @@ public final class FlagValues implements Flags {
         return given.containsKey(table.get(name).name());
     }
 
+    @Override
+    public boolean isDefault(String name) {
+        return text(name).equals(table.get(name).defaultValue());
+    }
+
     /** Returns whether exactly this name, current or deprecated, was set. */
     boolean isNameUsed(FlagTable.Name named) {
         return usedNames.contains(named);
@@ -93,9 +121,7 @@ public final class FlagValues implements Flags {
 
     /** Returns the flags that differ from their defaults. */
     public List<Flag> changedFlags() {
-        return table.flags().stream()
-                .filter(f -> !given.getOrDefault(f.name(), f.defaultValue()).equals(f.defaultValue()))
-                .toList();
+        return table.flags().stream().filter(f -> !isDefault(f.name())).toList();
     }
 
     /** Returns the names, current or deprecated, that were set. */
@@ -121,16 +147,6 @@ public final class FlagValues implements Flags {
     @Override
     public Duration duration(String name) {
         return read(name, GoDuration::parse);
-    }
-
-    /** Returns the URLs, sorted and without duplicates; empty if the value is empty. */
-    public List<Url> urls(String name) {
-        return text(name).isEmpty() ? List.of() : read(name, Url::parseList);
-    }
-
-    /** Returns the URLs by member name; empty if the value is empty. */
-    public Map<String, List<Url>> urlMap(String name) {
-        return text(name).isEmpty() ? Map.of() : read(name, Url::parseMap);
     }
 
     @Override

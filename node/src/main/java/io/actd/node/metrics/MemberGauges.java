@@ -7,7 +7,6 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.persistence.mvcc.OperationCounters;
-import io.actd.protocol.extension.MembershipSettings;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.DoubleSupplier;
@@ -71,27 +70,6 @@ final class MemberGauges {
                 "actd_cluster_voters_connected",
                 "Voters that this member is, or is connected to.",
                 m -> connected(m, m.state().membership().voters()));
-        registerGauge("actd_cluster_voters_wanted", "Wanted voters; 0 if the membership is manual.", m -> settings(m)
-                .getVoters());
-        registerGauge("actd_cluster_replicas", "Replicas.", m -> replicas(m).size());
-        registerGauge(
-                "actd_cluster_replicas_connected",
-                "Replicas that this member is, or is connected to.",
-                m -> connected(m, replicas(m)));
-        registerGauge(
-                "actd_cluster_paused",
-                "Whether managed membership is paused.",
-                m -> settings(m).getPaused() ? 1 : 0);
-    }
-
-    private static MembershipSettings settings(MemberApi member) {
-        return member.state().members().managed().get().getSettings();
-    }
-
-    private static Set<Long> replicas(MemberApi member) {
-        return member.state().members().managed().isEnabled()
-                ? member.state().membership().learners()
-                : Set.of();
     }
 
     private static long connected(MemberApi member, Set<Long> ids) {

@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +79,6 @@ final class MemberMeters implements MemberMetrics {
     private final SnapshotMeters snapshots;
     private final Duration slowApply;
     private final @Nullable Tracing tracing;
-    private final MetricFamily<CounterDataPoint> membershipChanges;
 
     volatile Consumer<MembershipEvent> membershipListener = event -> {};
 
@@ -158,9 +156,6 @@ final class MemberMeters implements MemberMetrics {
                 registry.counters("etcd_server_learner_promote_failures", "Failed learner promotions.", "Reason");
         slowApplies = registry.counter("etcd_server_slow_apply_total", "Applies that took too long.");
         snapshots = new SnapshotMeters(registry);
-        membershipChanges =
-                registry.counters("actd_cluster_changes_total", "Changes of managed membership.", "action", "cause");
-        membershipChanges.with("demote", "silent"); // an alert must see its first increase
     }
 
     DistributionDataPoint fsyncs() {
@@ -238,7 +233,7 @@ final class MemberMeters implements MemberMetrics {
     @Override
     public void onEvent(MemberEvent event) {
         if (event instanceof MemberEvent.LeaderChanged(var status) && status.hasLeader()) leaderChanges.inc();
-        if (event instanceof MemberEvent.FromExtension(MembershipEvent change)) membershipChanged(change);
+        if (event instanceof MemberEvent.FromExtension(MembershipEvent change)) membershipListener.accept(change);
     }
 
     @Override
@@ -336,15 +331,6 @@ final class MemberMeters implements MemberMetrics {
     @Override
     public void learnerNotPromoted(String reason) {
         failedPromotions.with(reason).inc();
-    }
-
-    private void membershipChanged(MembershipEvent event) {
-        membershipChanges
-                .with(
-                        event.getAction().name().toLowerCase(Locale.ROOT),
-                        event.getCause().name().toLowerCase(Locale.ROOT))
-                .inc();
-        membershipListener.accept(event);
     }
 
     @Override

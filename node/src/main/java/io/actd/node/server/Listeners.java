@@ -2,6 +2,7 @@ package io.actd.node.server;
 
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PekkoCluster;
+import io.actd.extensions.Url;
 import io.actd.grpc.ApiServer;
 import io.actd.grpc.TrafficType;
 import io.actd.grpc.config.ApiConfig;
@@ -12,7 +13,6 @@ import io.actd.grpc.transport.ClientPort;
 import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.grpc.transport.RequestClassifier;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.flag.Url;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;

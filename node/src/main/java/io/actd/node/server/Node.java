@@ -69,7 +69,7 @@ public final class Node {
     private final Environment environment;
     private final CompletableFuture<MemberApi> opened = new CompletableFuture<>();
     private final CompletableFuture<MemberApi> ready = new CompletableFuture<>();
-    /** Completes when a member with managed membership has to join again. */
+    /** Completes when a member that joins by itself has to do so again. */
     private final CompletableFuture<RejoinException> mustRejoin = new CompletableFuture<>();
 
     private final NodeMetrics metrics;
@@ -175,15 +175,15 @@ public final class Node {
     }
 
     private void onStartProtocolStopped(StartProtocol.Stop stop) {
-        boolean managed = config.bootstrap().managed().isPresent();
+        boolean rejoins = config.bootstrap().autoJoin().isPresent();
         var reason = stop.reason();
         switch (stop.cause()) {
             case REJECTED -> fail(new StartupException(reason));
             case REPLACED -> fail(new MemberReplacedException());
-            case DISK_USED -> fail(managed ? new RejoinException(reason, List.of()) : new LogRollbackException(reason));
+            case DISK_USED -> fail(rejoins ? new RejoinException(reason, List.of()) : new LogRollbackException(reason));
             case REMOVED -> {
                 if (!opened.isDone()) fail(new StartupException(reason, new MemberRemovedException()));
-                else if (managed) onRemoved();
+                else if (rejoins) onRemoved();
                 else exitAsRemoved();
             }
         }
@@ -227,7 +227,7 @@ public final class Node {
      * Opens the ports and starts the member. Blocks until it serves clients.
      *
      * @param relaunch starts a replacement node if this one turns out to be a duplicate bootstrap
-     * @param rejoin starts a replacement node if this one is removed from a managed cluster
+     * @param rejoin starts a replacement node if this one has to join again under a new ID
      */
     void startUp(StartMode mode, Callable<Node> relaunch, Function<RejoinException, Callable<Node>> rejoin)
             throws StartupException {
@@ -291,11 +291,6 @@ public final class Node {
             await(ready); // if the member has failed meanwhile, report that failure instead
         }
         await(startHost.serving);
-        config.bootstrap()
-                .managed()
-                .ifPresent(flags -> StartupLog.warnIfOverridden(
-                        flags.settings(),
-                        openedMember.state().members().managed().get()));
         MarkerFile.RESTORED.delete(environment, config.dataDir());
         if (config.bootstrap().forceNew()) MarkerFile.SUPERSEDED.delete(environment, config.dataDir());
         runStartTasks(extensions::serving, forExtensions);
@@ -319,22 +314,24 @@ public final class Node {
         if (!stopping) restarter.begin(launch);
     }
 
-    /** Exits, or with managed membership joins again. A member that is starting leaves that decision to the leader, because its own state may be old. */
+    /** Exits, or joins again. A member that is starting leaves that decision to the leader, because its own state may be old. */
     private void onRemoved() {
         var member = opened.getNow(null);
-        if (member == null || config.bootstrap().managed().isEmpty()) {
+        var autoJoin = config.bootstrap().autoJoin();
+        if (member == null || autoJoin.isEmpty()) {
             exit(NodeExit.REMOVED, REMOVED);
             return;
         }
-        var table = member.state().members();
-        if (readyMember() != null
-                && (!table.managed().isEnabled() || table.managed().isDrained(config.name()))) {
-            exit(NodeExit.REMOVED, table.managed().isEnabled() ? REMOVED + ": it was drained" : REMOVED);
+        var message = readyMember() == null
+                ? Optional.<String>empty()
+                : autoJoin.get().exitMessage(member);
+        if (message.isPresent()) {
+            exit(NodeExit.REMOVED, message.get());
             return;
         }
         var cause = new RejoinException(
                 "the cluster has removed this member",
-                table.all().stream()
+                member.state().members().all().stream()
                         .flatMap(each -> each.getPeerURLsList().stream())
                         .toList());
         mustRejoin.complete(cause);

@@ -1,12 +1,12 @@
 package io.actd.node.server;
 
+import io.actd.extensions.BadValueException;
+import io.actd.extensions.Url;
 import io.actd.node.config.InitialCluster;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.discovery.Discovery;
 import io.actd.node.discovery.DiscoveryException;
-import io.actd.node.flag.BadValueException;
 import io.actd.node.flag.ConfigException;
-import io.actd.node.flag.Url;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
@@ -34,7 +34,7 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         var existing = supersededMarker(config);
         if (existing.isPresent()) {
             var joining = rejoinConfig(config, new SystemDisk(), existing.get());
-            if (config.bootstrap().managed().isEmpty()) return attempt(joining, true, List.of());
+            if (config.bootstrap().autoJoin().isEmpty()) return attempt(joining, true, List.of());
             var urls = existing.get().peerUrls().values().stream()
                     .flatMap(List::stream)
                     .toList();
@@ -56,13 +56,13 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
             log.atWarn()
                     .addKeyValue("reason", e.getMessage())
                     .log("this member's disk has lost data; rejoining the cluster with an empty disk");
-            return config.bootstrap().managed().isPresent()
+            return config.bootstrap().autoJoin().isPresent()
                     ? rejoin(config, new RejoinException("its disk has lost data", List.of()))
                     : attempt(config, true, List.of());
         }
     }
 
-    /** Joins a managed cluster under a new member ID. A member that was drained exits as a removed one does. */
+    /** Joins the cluster under a new member ID. If the cluster no longer accepts this name, the process exits as a removed member does. */
     Node rejoin(NodeConfig config, RejoinException cause) throws StartupException {
         // A duplicate may have been detected while the removed member stopped. Its clients' writes must not be set
         // aside.
@@ -105,7 +105,7 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         var security = Security.open(config);
         security.audit().ifPresent(audit -> shutdownThread.onClose(audit::close));
         // A member that has a WAL ignores the bootstrap flags (spec OP-32).
-        if (wal.isEmpty() && config.bootstrap().managed().isEmpty()) InitialCluster.check(config);
+        if (wal.isEmpty() && config.bootstrap().autoJoin().isEmpty()) InitialCluster.check(config);
         var mode = wal.<StartMode>map(StartMode.Restart::new)
                 .orElse(rejoin ? new StartMode.Rejoin(knownUrls) : new StartMode.First());
         var node = new Node(config, security, failpoints, host, shutdownThread);
@@ -128,7 +128,7 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
                             + "no clients and keeps its data. To rejoin, move " + config.dataDir()
                             + (config.walDir().startsWith(config.dataDir()) ? "" : " and " + config.walDir())
                             + " aside and start this member "
-                            + (config.bootstrap().managed().isPresent()
+                            + (config.bootstrap().autoJoin().isPresent()
                                     ? "again"
                                     : "with --initial-cluster=" + existing.initialCluster()
                                             + " --initial-cluster-state=existing")
@@ -155,7 +155,7 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
     }
 
     private static boolean hasPeers(NodeConfig config) {
-        if (config.bootstrap().managed().isPresent()) return true;
+        if (config.bootstrap().autoJoin().isPresent()) return true;
         try {
             var discovered = withDiscoveredMembers(config);
             InitialCluster.check(discovered);

@@ -2,7 +2,7 @@ package io.actd.node.server;
 
 import java.util.List;
 
-/** A process with managed membership cannot continue under its member ID, and has to join again. */
+/** A process that joins by itself cannot continue under its member ID, and has to join again. */
 final class RejoinException extends RuntimeException {
     private final transient List<String> knownUrls;
 

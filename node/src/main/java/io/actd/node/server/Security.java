@@ -3,11 +3,11 @@ package io.actd.node.server;
 import com.google.common.base.Utf8;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerSecret;
+import io.actd.extensions.AutoJoin;
+import io.actd.extensions.BadValueException;
+import io.actd.extensions.Url;
 import io.actd.node.config.AuthSettings;
-import io.actd.node.config.ManagedFlags;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.flag.BadValueException;
-import io.actd.node.flag.Url;
 import io.actd.node.log.AuditFile;
 import io.actd.node.tls.SelfSignedCertificate;
 import io.actd.node.tls.TlsContext;
@@ -63,22 +63,23 @@ record Security(
                 audit(config));
     }
 
-    /** With managed membership, whoever is admitted to the peer port can become a member. */
+    /** If processes join by themselves, whoever is admitted to the peer port can become a member. */
     private static PeerSecret peerSecret(NodeConfig config) throws StartupException {
         var file = config.security().peerSecretFile();
         var secret = file.isPresent() ? readSecret(file.get()) : PeerSecret.NONE;
         var tls = config.security().peers();
+        var autoJoin = config.bootstrap().autoJoin();
         var urls = Stream.of(
                 config.urls().peers(),
                 config.urls().advertisedPeers(),
-                config.bootstrap().managed().map(ManagedFlags::discoveryUrls).orElse(List.of()));
+                autoJoin.map(AutoJoin::discoveryUrls).orElse(List.of()));
         boolean certificates = !tls.selfSigned()
                 && tls.trust().trustedCa().isPresent()
                 && urls.flatMap(List::stream).allMatch(Url::secure);
-        if (config.member().reconfiguration().managed() != null && !secret.isRequired() && !certificates) {
-            throw new StartupException(
-                    "--voters requires peer authentication: set --peer-secret-file (without the line \"none\"),"
-                            + " or use only https peer and discovery URLs with --peer-cert-file and --peer-trusted-ca-file");
+        if (autoJoin.isPresent() && !secret.isRequired() && !certificates) {
+            throw new StartupException(autoJoin.get().flag()
+                    + " requires peer authentication: set --peer-secret-file (without the line \"none\"),"
+                    + " or use only https peer and discovery URLs with --peer-cert-file and --peer-trusted-ca-file");
         }
         if (file.isPresent() && !secret.isRequired())
             log.warn("--peer-secret-file has the line \"none\"; accepting peers without a secret");
@@ -159,7 +160,7 @@ record Security(
     static Set<String> memberHosts(NodeConfig config, @Nullable MemberApi member) {
         if (config.security().skipPeerHostCheck()) return Set.of();
         var hosts = new HashSet<String>();
-        config.bootstrap().managed().ifPresent(flags -> flags.discoveryUrls().forEach(url -> hosts.add(url.host())));
+        config.bootstrap().autoJoin().ifPresent(mode -> mode.discoveryUrls().forEach(url -> hosts.add(url.host())));
         config.bootstrap().initialCluster().values().forEach(urls -> urls.forEach(url -> hosts.add(url.host())));
         var members =
                 member == null ? List.<Member>of() : member.state().members().all();

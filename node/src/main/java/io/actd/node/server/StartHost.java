@@ -62,10 +62,10 @@ final class StartHost implements StartDriver.Host {
 
     @Override
     public CompletionStage<List<String>> discover() {
-        var managed = config.bootstrap().managed();
-        if (managed.isEmpty()) return CompletableFuture.completedStage(InitialCluster.otherPeerUrls(config));
+        var autoJoin = config.bootstrap().autoJoin();
+        if (autoJoin.isEmpty()) return CompletableFuture.completedStage(InitialCluster.otherPeerUrls(config));
         return CompletableFuture.supplyAsync(
-                () -> PeerDiscovery.resolve(managed.get().discoveryUrls()), Thread::startVirtualThread);
+                () -> PeerDiscovery.resolve(autoJoin.get().discoveryUrls()), Thread::startVirtualThread);
     }
 
     @Override

@@ -1,13 +1,10 @@
 package io.actd.node.server;
 
+import io.actd.extensions.Url;
 import io.actd.node.config.MemberIdentity;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
-import io.actd.node.flag.Url;
 import io.actd.persistence.identity.MemberIds;
-import io.actd.protocol.extension.ManagedMembership;
-import io.actd.protocol.extension.MembershipSettings;
-import io.actd.statemachine.cluster.ManagedCommands;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,18 +60,6 @@ final class StartupLog {
                     .addKeyValue("added-peer-peer-urls", List.copyOf(member.getPeerURLsList()))
                     .log("added member");
         }
-    }
-
-    /** Warns if the cluster's settings are not those of the flags. */
-    static void warnIfOverridden(MembershipSettings flags, ManagedMembership cluster) {
-        var current = cluster.getSettings().toBuilder().clearPaused();
-        if (current.getLeaderZone().isEmpty()) current.clearLeaderZone();
-        if (!cluster.hasSettings() || current.build().equals(flags)) return;
-        log.atWarn()
-                .addKeyValue("flags", ManagedCommands.describe(flags))
-                .addKeyValue("cluster", ManagedCommands.describe(current.build()))
-                .log(
-                        "the flags differ from the cluster's membership settings, which apply; change those with \"actdctl cluster set\"");
     }
 
     static List<String> texts(List<Url> urls) {

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Iterables;
 import io.actd.actors.member.MemberConfig.AutoCompaction;
+import io.actd.extensions.Url;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
-import io.actd.node.flag.Url;
 import io.actd.node.flag.UsageException;
 import io.actd.node.log.LogSettings;
 import io.actd.node.tls.TlsSettings;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Iterables;
-import io.actd.actors.bootstrap.StartFlags;
+import io.actd.actors.bootstrap.ManualMode;
 import io.actd.actors.member.MemberConfig.Start;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
@@ -31,7 +31,7 @@ class InitialClusterTest {
     }
 
     static List<Member> initialMembers(NodeConfig config) {
-        return ((StartFlags.Manual) InitialCluster.startFlags(config).mode()).initialMembers();
+        return ((ManualMode) InitialCluster.startFlags(config).mode()).initialMembers();
     }
 
     @Test
@@ -86,7 +86,7 @@ class InitialClusterTest {
 
     @Test
     void sameAddressUnderAnotherName_matches() throws Exception {
-        var same = ((StartFlags.Manual) InitialCluster.startFlags(config()).mode()).sameAddresses();
+        var same = ((ManualMode) InitialCluster.startFlags(config()).mode()).sameAddresses();
         assertTrue(same.test(List.of("http://localhost:2"), List.of("http://127.0.0.1:2")));
         assertFalse(same.test(List.of("http://localhost:2"), List.of("http://127.0.0.1:3")));
     }

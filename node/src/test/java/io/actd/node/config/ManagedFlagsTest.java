@@ -51,16 +51,16 @@ class ManagedFlagsTest {
     @Test
     void initialCluster_givesNamesAndAddresses() {
         var flags = "discovery-peer-urls= initial-cluster=b=http://b:1,a=http://a:1";
-        var managed = parse(flags).bootstrap().managed().orElseThrow();
-        assertEquals(List.of("a", "b"), managed.process().getInitialMembersList());
+        var managed = parse(flags).bootstrap().autoJoin().orElseThrow();
+        assertEquals(List.of("a", "b"), managed.processFlags().getInitialMembersList());
         assertEquals("[http://b:1, http://a:1]", managed.discoveryUrls().toString());
         assertEquals(
                 0,
                 parse(flags + " initial-cluster-state=existing")
                         .bootstrap()
-                        .managed()
+                        .autoJoin()
                         .orElseThrow()
-                        .process()
+                        .processFlags()
                         .getInitialMembersCount());
     }
 }

@@ -184,7 +184,7 @@ class ManagedLifecycleTest {
         start(0).stop();
         Files.move(dir.resolve("m0"), dir.resolve("m1"));
         var duplicate = start(0);
-        await("managed", () -> table(duplicate).managed().isEnabled());
+        await("managed", () -> table(duplicate).rules().hasReplicas());
         long original = start(1).member().disk().incarnation().id();
         await("one cluster", () -> duplicate.member().disk().incarnation().id() == original);
         assertEquals(List.of(), exits);

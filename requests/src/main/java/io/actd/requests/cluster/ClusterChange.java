@@ -9,6 +9,7 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberAddResponse;
+import io.actd.protocol.api.MemberListResponse;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MemberPromoteResponse;
 import io.actd.protocol.api.MemberRemoveRequest;
@@ -44,10 +45,11 @@ public interface ClusterChange extends Procedure {
     /** The change may be applied here or on the leader, so the response gets this member's header. */
     private static CompletionStage<Message> apply(MemberChange change, Call call, Message.Builder response) {
         var type = response.getDescriptorForType();
-        return new OperatorChange(change, call).execute().thenApply(list -> response.setField(
-                        type.findFieldByName("header"), call.member().header(0))
-                .setField(type.findFieldByName("members"), list.getMembersList())
-                .build());
+        return Call.ask(callback -> call.member().changeMembers(change, callback), MemberListResponse.class)
+                .thenApply(list -> response.setField(
+                                type.findFieldByName("header"), call.member().header(0))
+                        .setField(type.findFieldByName("members"), list.getMembersList())
+                        .build());
     }
 
     /** Spec M-3 to M-6. The current time is an input to the member's ID (spec OP-38). */

@@ -2,7 +2,6 @@ package io.actd.requests.cluster;
 
 import com.google.common.collect.Lists;
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.membership.StatusExchange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.RequestId;
@@ -108,8 +107,6 @@ public interface StatusReport extends Procedure {
         private static MemberStatus withLocalView(MemberStatus status, MemberApi self) {
             long id = status.getMember().getID();
             var result = status.toBuilder();
-            if (!StatusExchange.hasResponded(status))
-                result.setZone(self.state().members().managed().zoneOf(id));
             var pekko = self.reachability();
             if (pekko.joined()) result.setPekkoState(id == self.memberId() ? "Up" : pekko.stateOf(id));
             return result.build();
@@ -118,8 +115,7 @@ public interface StatusReport extends Procedure {
         private static ClusterStatusResponse withLocalState(ClusterStatusResponse.Builder response, Call call) {
             var settings = call.processor().settings();
             var state = call.member().state();
-            if (state.members().managed().isEnabled())
-                response.setManaged(state.members().managed().get().toBuilder().clearZones());
+            state.members().rules().describe(response);
 
             return response.setHeader(call.state().header())
                     .setLeader(call.member().status().leader())

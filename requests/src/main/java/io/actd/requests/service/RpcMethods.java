@@ -51,8 +51,6 @@ import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ClientActivityRequest;
 import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.DiagnoseRequest;
-import io.actd.protocol.extension.MemberDrainRequest;
-import io.actd.protocol.extension.MembershipSetRequest;
 import io.actd.protocol.extension.QuotaListRequest;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.ReadLogRequest;
@@ -90,7 +88,6 @@ import io.actd.statemachine.auth.AuthCommand;
 import io.actd.statemachine.auth.AuthQuery;
 import io.actd.statemachine.auth.RoleCommands;
 import io.actd.statemachine.auth.UserCommands;
-import io.actd.statemachine.cluster.ManagedCommands;
 import io.actd.statemachine.cluster.MemberList;
 import io.actd.statemachine.history.Changes;
 import io.actd.statemachine.history.RevisionAt;
@@ -193,16 +190,6 @@ public final class RpcMethods {
                 "Usage",
                 UsageRequest.getDefaultInstance(),
                 (request, caller) -> new Usage(request, caller.deadlineNanos())));
-        add(RpcMethod.of(
-                        "MembershipSet",
-                        MembershipSetRequest.getDefaultInstance(),
-                        request -> new ManagedCommands.Configure(request, 0))
-                .at("/v3/actd/membership/set"));
-        add(RpcMethod.of(
-                        "MemberDrain",
-                        MemberDrainRequest.getDefaultInstance(),
-                        request -> new ManagedCommands.Drain(request, 0))
-                .at("/v3/actd/member/drain"));
         add(
                 "TransferLeadership",
                 TransferLeadershipRequest.getDefaultInstance(),
@@ -232,14 +219,15 @@ public final class RpcMethods {
 
     private RpcMethods() {}
 
-    /** Returns the methods of the core together with those of the extensions. */
+    /** Returns the methods of the core together with those of the extensions, which may replace methods of the core. */
     public static RpcMethods with(List<RpcMethod<?>> ofExtensions) {
         var methods = new RpcMethods();
         for (var method : Iterables.concat(CORE, ofExtensions)) {
             var name = method.descriptor();
             var service =
                     methods.services.computeIfAbsent(name.getService().getFullName(), absent -> new LinkedHashMap<>());
-            if (service.put(name.getName(), method) != null)
+            var replaced = service.put(name.getName(), method);
+            if (replaced != null && !CORE.contains(replaced))
                 throw new IllegalArgumentException(name.getFullName() + " is served twice");
         }
         return methods;

@@ -55,7 +55,8 @@ public final class ClusterCommands {
         }
     }
 
-    static Command.Effect change(State state, Consumer<ClusterTable> change) {
+    /** Returns an effect that makes the change, and responds with the list of members. */
+    public static Command.Effect change(State state, Consumer<ClusterTable> change) {
         return () -> {
             change.accept(ClusterTable.of(state));
             return MemberList.of(state);

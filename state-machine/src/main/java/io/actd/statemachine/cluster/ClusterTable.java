@@ -15,7 +15,6 @@ import io.actd.raft.Membership;
 import io.actd.statemachine.operation.State;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -39,7 +38,6 @@ public final class ClusterTable {
 
     private final BufferedBackend backend;
     private final ServerVersion serverVersion;
-    private final ManagedTable managed;
     private final Set<Long> removed = ConcurrentHashMap.newKeySet();
     /** Ascending by id, replaced as a whole. */
     private volatile List<Member> members = List.of();
@@ -47,6 +45,7 @@ public final class ClusterTable {
     /** The non-default registrations by member id, replaced as a whole. */
     private volatile Map<Long, MemberRegistration> registrations = Map.of();
 
+    private volatile ConfChangeRules rules = ConfChangeRules.MANUAL;
     private volatile Membership membership = Membership.EMPTY;
     private volatile @Nullable ServerVersion version;
     private volatile @Nullable String storageVersion;
@@ -55,7 +54,6 @@ public final class ClusterTable {
     private ClusterTable(BufferedBackend backend, ServerVersion serverVersion) {
         this.backend = backend;
         this.serverVersion = serverVersion;
-        this.managed = new ManagedTable(backend);
     }
 
     /**
@@ -88,14 +86,19 @@ public final class ClusterTable {
         return members;
     }
 
-    /** Returns the state of managed membership. */
-    public ManagedTable managed() {
-        return managed;
+    /** Returns how an extension takes part in the membership. */
+    public ConfChangeRules rules() {
+        return rules;
     }
 
-    /** Returns whether this member is a learner of a managed cluster. */
+    /** Sets the result of {@link #rules}. At most one extension calls this, while it loads its table. */
+    public void setRules(ConfChangeRules ofExtension) {
+        rules = ofExtension;
+    }
+
+    /** Returns whether this member is a learner that serves all requests; see {@link ConfChangeRules#hasReplicas}. */
     public boolean isReplica(long memberId) {
-        return managed.isEnabled() && membership.learners().contains(memberId);
+        return rules.hasReplicas() && membership.learners().contains(memberId);
     }
 
     /** Returns the member with this id, or null if there is none. */
@@ -125,26 +128,8 @@ public final class ClusterTable {
         return registrationOf(memberId).autoPromote();
     }
 
-    /**
-     * Checks that a replica may join this managed cluster.
-     *
-     * @param lostId the member that it replaces; 0 if none
-     * @throws RequestException if it was drained, if another member has its ID, name or peer URLs, or if the cluster is full
-     */
-    public void checkJoin(Member replica, long lostId) {
-        if (lostId != 0) require(lostId);
-        EtcdError.MEMBER_DRAINED.throwIf(managed.isDrained(replica.getName()));
-        EtcdError.MEMBER_EXISTS.throwIf(find(replica.getID()) != null);
-        var others = without(lostId);
-        for (var other : others) {
-            EtcdError.MEMBER_EXISTS.throwIf(other.getName().equals(replica.getName()));
-            EtcdError.PEER_URL_EXISTS.throwIf(
-                    !Collections.disjoint(other.getPeerURLsList(), replica.getPeerURLsList()));
-        }
-        EtcdError.TOO_MANY_MEMBERS.throwIf(others.size() >= ManagedTable.MAX_MEMBERS);
-    }
-
-    Member require(long memberId) {
+    /** Returns the member with this id, or throws {@code MEMBER_NOT_FOUND}. */
+    public Member require(long memberId) {
         var member = find(memberId);
         if (member == null) throw new RequestException(EtcdError.MEMBER_NOT_FOUND);
         return member;

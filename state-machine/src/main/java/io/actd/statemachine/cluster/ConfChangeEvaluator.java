@@ -3,15 +3,12 @@ package io.actd.statemachine.cluster;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
-import io.actd.protocol.api.ManagedChange;
 import io.actd.protocol.api.Member;
-import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.wal.ConfChange;
 import io.actd.raft.invariant.Invariant;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.State;
 import java.util.Collections;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates conf changes like commands (spec cluster.md). A rejected change has no effect, on any member.
@@ -26,16 +23,19 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
         long id = change.getNodeId();
         EtcdError.MEMBER_NOT_FOUND.throwIf(cluster.wasRemoved(id)); // spec H-7, M-8
         var context = context(change);
-        var managed = context.managed();
-        var effect = managed == null ? manual(change.getType(), id, context) : managed(managed, context);
+        var automatic = context.details() == null
+                ? null
+                : new AutomaticChange(change.getType(), context.member(), context.replaces(), context.details());
+        var effect = automatic == null ? manual(change.getType(), id, context) : automatic(automatic);
         return ClusterCommands.change(state, same -> {
             var voters = cluster.membership().voters();
             effect.run();
-            if (cluster.managed().isEnabled())
-                record(
-                        managed,
-                        cluster.wasRemoved(id) ? id : context.replaces(),
-                        !voters.equals(cluster.membership().voters()));
+            long removedId = cluster.wasRemoved(id) ? id : context.replaces();
+            cluster.rules()
+                    .onApplied(
+                            automatic,
+                            removedId,
+                            !voters.equals(cluster.membership().voters()));
         });
     }
 
@@ -43,22 +43,6 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
     Runnable evaluateManual(ConfChange change) {
         EtcdError.MEMBER_NOT_FOUND.throwIf(cluster.wasRemoved(change.getNodeId()));
         return manual(change.getType(), change.getNodeId(), context(change));
-    }
-
-    /** @param managed null for a manual change, which ends a move if it has changed the voters */
-    private void record(@Nullable ManagedChange managed, long removedId, boolean votersChanged) {
-        if (managed == null) {
-            cluster.managed().update(next -> next.removeZones(removedId)
-                    .setMovingFrom(votersChanged ? 0 : next.getMovingFrom()));
-            return;
-        }
-        cluster.managed().update(managed.getEvent().toBuilder(), next -> {
-            next.removeZones(removedId);
-            if (managed.getEvent().getAction() != MembershipEvent.Action.JOIN)
-                next.setMovingFrom(managed.getMovingFrom());
-            // The replacement of a lost disk takes a vote away, which may complete a move.
-            else if (cluster.membership().voters().size() == next.getSettings().getVoters()) next.clearMovingFrom();
-        });
     }
 
     private Runnable manual(ConfChange.Type type, long id, MemberJson.Context context) {
@@ -73,25 +57,24 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
         };
     }
 
-    private Runnable managed(ManagedChange change, MemberJson.Context context) {
-        EtcdError.MEMBERSHIP_NOT_MANAGED.throwIf(!cluster.managed().isEnabled());
-        var action = change.getEvent().getAction();
-        if (action == MembershipEvent.Action.JOIN)
-            return join(context.member().toBuilder().setIsLearner(true).build(), context.replaces());
-        EtcdError.MEMBERSHIP_CHANGED.throwIf(
-                change.getVersion() != cluster.managed().get().getVersion());
-        var member = cluster.require(context.member().getID());
-        return switch (action) {
-            case PROMOTE -> promote(member);
-            case DEMOTE ->
-                () -> cluster.put(member.toBuilder().setIsLearner(true).build());
-            case REMOVE -> remove(member);
-            default -> throw new RequestException(EtcdError.INVALID_REQUEST);
+    private Runnable automatic(AutomaticChange change) {
+        cluster.rules().check(change);
+        long id = change.member().getID();
+        return switch (change.type()) {
+            case AddNode -> promote(cluster.require(id));
+            case AddLearnerNode -> cluster.find(id) == null ? join(change) : demote(cluster.require(id));
+            case RemoveNode -> remove(cluster.require(id));
+            case UpdateNode -> throw new RequestException(EtcdError.INVALID_REQUEST);
         };
     }
 
-    private Runnable join(Member replica, long lostId) {
-        cluster.checkJoin(replica, lostId);
+    private Runnable demote(Member member) {
+        return () -> cluster.put(member.toBuilder().setIsLearner(true).build());
+    }
+
+    private Runnable join(AutomaticChange change) {
+        var replica = change.member().toBuilder().setIsLearner(true).build();
+        long lostId = change.replaces();
         var registration = new MemberRegistration(replica.getID(), false);
         return lostId == 0
                 ? () -> cluster.put(replica, registration)
@@ -105,7 +88,7 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
         boolean ofActd = cluster.allows(Feature.EXTENSIONS); // false for the initial members, and in etcd's logs
         int maxLearners = ofActd ? Math.max(1, context.maxLearners()) : localMaxLearners;
         EtcdError.TOO_MANY_LEARNERS.throwIf(
-                learner && !cluster.managed().isEnabled() && cluster.regularLearnerCount() >= maxLearners); // spec M-5
+                learner && !cluster.rules().hasReplicas() && cluster.regularLearnerCount() >= maxLearners); // spec M-5
         return () -> cluster.put(member, ofActd ? MemberRegistration.AWAITING_DISK : MemberRegistration.DEFAULT);
     }
 

@@ -2,10 +2,7 @@ package io.actd.statemachine.cluster;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.actd.persistence.identity.MemberIds;
-import io.actd.protocol.api.ManagedChange;
 import io.actd.protocol.api.Member;
-import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.wal.ConfChange;
 import java.util.List;
 
@@ -70,48 +67,16 @@ public final class ConfChanges {
         return encode(requestId, ConfChange.Type.RemoveNode, memberId, new byte[0]);
     }
 
-    /**
-     * Adds a replica to a managed cluster.
-     *
-     * @param replica its name and peer URLs; its id is the id of its disk
-     * @param lostId the member that it replaces; 0 if none
-     */
-    public static byte[] join(long requestId, Member replica, long lostId, long unixMillis) {
-        var event = MembershipEvent.newBuilder()
-                .setUnixMillis(unixMillis)
-                .setAction(MembershipEvent.Action.JOIN)
-                .setMemberId(replica.getID())
-                .setName(replica.getName())
-                .setCause(lostId == 0 ? MembershipEvent.Cause.STARTED : MembershipEvent.Cause.LOST_DISK)
-                .setReason(
-                        lostId == 0
-                                ? "its process has started"
-                                : "replaces member " + MemberIds.hex(lostId) + ", whose disk was lost");
-        var context = MemberJson.Context.managed(
-                replica, lostId, ManagedChange.newBuilder().setEvent(event).build());
-        return encode(requestId, ConfChange.Type.AddLearnerNode, replica.getID(), MemberJson.context(context));
-    }
-
-    /** Promotes, demotes or removes a member of a managed cluster. */
-    public static byte[] managed(long requestId, ManagedChange change) {
-        var type =
-                switch (change.getEvent().getAction()) {
-                    case PROMOTE -> ConfChange.Type.AddNode;
-                    case DEMOTE -> ConfChange.Type.AddLearnerNode;
-                    case REMOVE -> ConfChange.Type.RemoveNode;
-                    default ->
-                        throw new IllegalArgumentException(
-                                "not a conf change: " + change.getEvent().getAction());
-                };
-        var member = Member.newBuilder().setID(change.getEvent().getMemberId()).build();
+    /** Encodes the change of an extension. */
+    public static byte[] automatic(long requestId, AutomaticChange change) {
         return encode(
-                requestId, type, member.getID(), MemberJson.context(MemberJson.Context.managed(member, 0, change)));
+                requestId, change.type(), change.member().getID(), MemberJson.context(MemberJson.Context.of(change)));
     }
 
-    /** Returns whether the entry was encoded by {@link #join} or {@link #managed}. */
-    public static boolean isManaged(byte[] data) {
+    /** Returns whether the entry was encoded by {@link #automatic}. */
+    public static boolean isAutomatic(byte[] data) {
         var context = parse(data).getContext();
-        return !context.isEmpty() && MemberJson.context(context.toByteArray()).managed() != null;
+        return !context.isEmpty() && MemberJson.context(context.toByteArray()).details() != null;
     }
 
     /** Returns whether the entry was encoded by {@link #replace}. */

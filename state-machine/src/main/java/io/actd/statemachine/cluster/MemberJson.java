@@ -4,9 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.protocol.api.DowngradeInfo;
-import io.actd.protocol.api.ManagedChange;
 import io.actd.protocol.api.Member;
 import io.actd.raft.Membership;
 import java.io.IOException;
@@ -26,7 +26,7 @@ final class MemberJson {
      * @param maxLearners the learner limit from the proposing member's flags; 0 if unset
      * @param replaces the id of the member whose disk was lost and that this one replaces; 0 if none
      * @param disk the first disk of an added member; 0 if unset
-     * @param managed null unless the change is one of managed membership
+     * @param details null unless this is an {@link AutomaticChange}
      */
     record Context(
             Member member,
@@ -34,7 +34,7 @@ final class MemberJson {
             int maxLearners,
             long replaces,
             long disk,
-            @Nullable ManagedChange managed) {
+            @Nullable ByteString details) {
         static Context of(Member member) {
             return add(member, 0);
         }
@@ -51,14 +51,17 @@ final class MemberJson {
             return new Context(replacement, false, 0, lostId, 0, null);
         }
 
-        static Context managed(Member member, long lostId, ManagedChange change) {
-            return new Context(member, false, 0, lostId, 0, change);
+        static Context of(AutomaticChange change) {
+            return new Context(change.member(), false, 0, change.replaces(), 0, change.details());
         }
 
         static Context bind(Member member, long disk) {
             return new Context(member, false, 0, 0, disk, null);
         }
     }
+
+    /** The name that {@link AutomaticChange#details} has in the log. */
+    private static final String DETAILS = "managed";
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -70,7 +73,7 @@ final class MemberJson {
         if (context.maxLearners > 0) json.put("maxLearners", context.maxLearners);
         if (context.replaces != 0) json.put("replaces", unsigned(context.replaces));
         if (context.disk != 0) json.put("disk", unsigned(context.disk));
-        if (context.managed != null) json.put("managed", context.managed.toByteArray());
+        if (context.details != null) json.put(DETAILS, context.details.toByteArray());
         return encode(json);
     }
 
@@ -82,14 +85,16 @@ final class MemberJson {
                 json.path("maxLearners").asInt(),
                 id(json, "replaces"),
                 id(json, "disk"),
-                json.has("managed") ? managedChange(json.get("managed")) : null);
+                json.has(DETAILS) ? bytes(json.get(DETAILS)) : null);
     }
 
-    private static ManagedChange managedChange(JsonNode base64) {
+    private static ByteString bytes(JsonNode base64) {
         try {
-            return ManagedChange.parseFrom(base64.binaryValue());
+            var decoded = base64.binaryValue();
+            if (decoded == null) throw new IOException("not a string");
+            return ByteString.copyFrom(decoded);
         } catch (IOException e) {
-            throw new IllegalArgumentException("not a managed change", e);
+            throw new IllegalArgumentException("the details of a conf change are not Base64", e);
         }
     }
 

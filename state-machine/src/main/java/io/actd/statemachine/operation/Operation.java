@@ -131,7 +131,7 @@ public interface Operation {
         }
     }
 
-    /** The members that serve a request (spec M-14). The replicas of a managed cluster serve all requests. */
+    /** The members that serve a request (spec M-14). Replicas serve all requests. */
     enum ServedBy {
         VOTERS,
         /** Voters, and learners on which the operator has enabled linearizable reads. */

@@ -21,8 +21,7 @@ public record ManagedPlan(MembershipSettings settings, String zones, int process
 
     /** Returns the flags of the host with this index. */
     MemberConfig.Reconfiguration flagsOf(int host) {
-        return new MemberConfig.Reconfiguration(
-                true, 1, settings, zones.isEmpty() ? "" : zones.substring(host, host + 1));
+        return new MemberConfig.Reconfiguration(true, 1, true, zones.isEmpty() ? "" : zones.substring(host, host + 1));
     }
 
     /** Returns settings whose grace periods are so short that many faults outlast them. */

@@ -313,6 +313,7 @@ public final class Simulation {
                     managedPlan == null ? MemberConfig.Reconfiguration.DEFAULTS : managedPlan.flagsOf(hosts.size());
             var host = new Host(
                     MemberSettings.of(plan, self, initial, reconfiguration),
+                    managedPlan == null ? null : managedPlan.settings(),
                     network,
                     queue,
                     random.split(),

@@ -75,9 +75,16 @@ final class OperatedCluster implements AutoCloseable {
             var config = MemberConfig.builder(self, 0, Path.of("/" + self.getName()))
                     .initialMembers(members.subList(0, 3))
                     .electionTimeout(electionTimeout)
-                    .reconfiguration(new MemberConfig.Reconfiguration(true, 1, managed ? settings.build() : null, ""))
+                    .reconfiguration(new MemberConfig.Reconfiguration(true, 1, managed, ""))
                     .build();
-            hosts.add(new Host(config, network, queue, random.split(), restartAfterItsOwnExit(), hosts));
+            hosts.add(new Host(
+                    config,
+                    managed ? settings.build() : null,
+                    network,
+                    queue,
+                    random.split(),
+                    restartAfterItsOwnExit(),
+                    hosts));
         }
     }
 

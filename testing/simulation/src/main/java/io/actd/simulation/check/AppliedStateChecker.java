@@ -1,6 +1,7 @@
 package io.actd.simulation.check;
 
 import com.google.protobuf.Message;
+import io.actd.extensions.managed.ManagedTable;
 import io.actd.persistence.mvcc.HistoryReader.Span;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.simulation.cluster.Host;
@@ -37,7 +38,7 @@ public final class AppliedStateChecker {
                     stateMachine.leases().all(),
                     stateMachine.members().all(),
                     stateMachine.membership(),
-                    stateMachine.members().managed().get(),
+                    ManagedTable.of(stateMachine.current()).get(),
                     quotas);
             return new State(stateMachine.appliedTerm(), store.revision(), store.compactedRevision(), tablesHash);
         }

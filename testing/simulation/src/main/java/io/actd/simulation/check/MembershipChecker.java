@@ -1,10 +1,10 @@
 package io.actd.simulation.check;
 
+import io.actd.extensions.managed.ManagedTable;
 import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.extension.MembershipEvent.Action;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.VirtualProcess;
-import io.actd.statemachine.cluster.ManagedTable;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;

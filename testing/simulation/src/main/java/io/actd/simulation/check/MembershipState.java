@@ -1,5 +1,6 @@
 package io.actd.simulation.check;
 
+import io.actd.extensions.managed.ManagedTable;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.extension.ManagedMembership;
 import io.actd.protocol.extension.MembershipEvent;
@@ -22,9 +23,9 @@ public record MembershipState(List<Member> members, ManagedMembership managed) {
         for (var host : hosts) {
             var api = host.openedApi();
             if (api == null) continue;
-            var table = api.state().members();
-            if (table.managed().get().getVersion() > newest.version())
-                newest = new MembershipState(table.all(), table.managed().get());
+            var managed = ManagedTable.of(api).get();
+            if (managed.getVersion() > newest.version())
+                newest = new MembershipState(api.state().members().all(), managed);
         }
         return newest;
     }

@@ -1,11 +1,18 @@
 package io.actd.simulation.cluster;
 
+import com.google.common.collect.Lists;
 import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
+import io.actd.node.flag.CommandLine;
+import io.actd.node.flag.ConfigException;
+import io.actd.node.flag.FlagTable;
+import io.actd.node.flag.FlagValues;
+import io.actd.node.flag.UsageException;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.persistence.testkit.SimulatedDisk.Operation;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.extension.MembershipSettings;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.raft.LogRollbackException;
@@ -61,7 +68,10 @@ public final class Host {
         default void onProcessExit(Host host, ExitCause cause, @Nullable Throwable reason) {}
     }
 
+    private static final FlagTable FLAG_TABLE = FlagTable.load();
+
     private final String name;
+    private final @Nullable MembershipSettings managed;
     private final RunQueue queue;
     private final SplittableRandom random;
     private final Listener listener;
@@ -96,10 +106,12 @@ public final class Host {
     /**
      * Creates a stopped host with an empty disk, named after its member.
      *
+     * @param managed the settings of managed membership in its flags; null for manual membership
      * @param hosts all hosts of the simulation; the caller may still add to the list
      */
     public Host(
             MemberConfig config,
+            @Nullable MembershipSettings managed,
             SimulatedNetwork network,
             RunQueue queue,
             SplittableRandom random,
@@ -108,6 +120,7 @@ public final class Host {
         this.name = config.self().getName();
         this.config = config;
         this.flags = config;
+        this.managed = managed;
         var url = config.self().getPeerURLsList().stream().findFirst().orElse(Addresses.UNRESOLVABLE);
         this.addresses = new Addresses(url, url, null);
         this.queue = queue;
@@ -164,7 +177,32 @@ public final class Host {
     }
 
     boolean isManaged() {
-        return flags.reconfiguration().managed() != null;
+        return managed != null;
+    }
+
+    @Nullable
+    MembershipSettings managed() {
+        return managed;
+    }
+
+    /** Returns the command line from which the extensions of the next process are set up. */
+    FlagValues extensionFlags() {
+        if (managed == null) return new FlagValues(FLAG_TABLE);
+        var arguments = List.of(
+                "--name=" + name,
+                "--initial-advertise-peer-urls=" + addresses.advertised(),
+                "--initial-cluster-token=",
+                "--initial-members=" + String.join(",", Lists.transform(flags.initialMembers(), Member::getName)),
+                "--discovery-peer-urls=" + Addresses.UNRESOLVABLE, // Peers.discover stands in for DNS
+                "--voters=" + managed.getVoters(),
+                "--leader-zone=" + managed.getLeaderZone(),
+                "--voter-grace-period=" + managed.getVoterGraceMillis() + "ms",
+                "--replica-grace-period=" + managed.getReplicaGraceMillis() + "ms");
+        try {
+            return CommandLine.parse(FLAG_TABLE, arguments);
+        } catch (UsageException | ConfigException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     Peers peers() {

@@ -9,8 +9,6 @@ import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.StorageSettings;
 import io.actd.extensions.MemberSetup;
 import io.actd.grpc.metrics.MetricRegistry;
-import io.actd.node.flag.FlagTable;
-import io.actd.node.flag.FlagValues;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.SplitBackend;
@@ -68,8 +66,6 @@ final class MemberInstance {
         REJOIN,
         FORCE_NEW_CLUSTER
     }
-
-    private static final FlagValues FLAGS = new FlagValues(FlagTable.load());
 
     private final Host host;
     private final Peers peers;
@@ -288,7 +284,7 @@ final class MemberInstance {
     }
 
     private MemberSetup setUpExtensions() {
-        return FLAGS.setUpExtensions(new MetricRegistry(), environment);
+        return host.extensionFlags().setUpExtensions(new MetricRegistry(), environment);
     }
 
     private void onOpened(MemberApi api) {

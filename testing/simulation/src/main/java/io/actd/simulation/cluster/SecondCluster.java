@@ -22,7 +22,14 @@ public final class SecondCluster {
         var random = new SplittableRandom(queue.steps());
         var network = new SimulatedNetwork(queue, random.split(), message -> {});
         for (var original : first) {
-            var host = new Host(original.flags(), network, queue, random.split(), new Host.Listener() {}, visible);
+            var host = new Host(
+                    original.flags(),
+                    original.managed(),
+                    network,
+                    queue,
+                    random.split(),
+                    new Host.Listener() {},
+                    visible);
             host.setAddresses(host.addresses().movedTo("http://second-" + host.name() + ":2380"));
             second.add(host);
         }

@@ -1,6 +1,7 @@
 package io.actd.simulation.cluster;
 
-import com.google.common.collect.Lists;
+import io.actd.actors.bootstrap.ManualMode;
+import io.actd.actors.bootstrap.MembershipMode;
 import io.actd.actors.bootstrap.StartDriver;
 import io.actd.actors.bootstrap.StartFlags;
 import io.actd.actors.bootstrap.StartProtocol.StartMember;
@@ -11,7 +12,6 @@ import io.actd.persistence.environment.Environment;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
-import io.actd.protocol.join.ProcessFlags;
 import io.actd.protocol.lock.Lock;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.io.IOException;
@@ -53,29 +53,19 @@ final class SimulatedStart implements StartDriver.Host {
         this.environment = environment;
         this.thread = process.new Lock();
         var urls = List.of(host.addresses().advertised());
-        var flags = new StartFlags(host.name(), "", urls, config.electionTimeout(), true, forceNewCluster, mode(urls));
+        var flags = new StartFlags(host.name(), "", urls, config.electionTimeout(), true, forceNewCluster, mode());
         this.driver = new StartDriver(flags, config, environment, this);
     }
 
-    private StartFlags.Mode mode(List<String> peerUrls) {
-        var settings = config.reconfiguration().managed();
-        if (settings == null) {
-            var added = host.addedTo();
-            return new StartFlags.Manual(
-                    added == null ? config.initialMembers() : added,
-                    added != null,
-                    config.reconfiguration().maxLearners(),
-                    (one, other) -> false);
-        }
-        return new StartFlags.Managed(ProcessFlags.newBuilder()
-                .setName(host.name())
-                .addAllPeerUrls(peerUrls)
-                .addAllInitialMembers(Lists.transform(config.initialMembers(), Member::getName))
-                .setVoters(settings.getVoters())
-                .setLeaderZone(settings.getLeaderZone())
-                .setServerVersion(config.serverVersion())
-                .setReplaceLostDisks(true)
-                .build());
+    private MembershipMode mode() {
+        var autoJoin = host.extensionFlags().autoJoin();
+        if (autoJoin.isPresent()) return autoJoin.get();
+        var added = host.addedTo();
+        return new ManualMode(
+                added == null ? config.initialMembers() : added,
+                added != null,
+                config.reconfiguration().maxLearners(),
+                (one, other) -> false);
     }
 
     /** Returns whether {@code /readyz} would pass, as far as the start protocol decides that. */

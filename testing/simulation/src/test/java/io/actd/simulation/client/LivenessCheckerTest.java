@@ -43,7 +43,7 @@ class LivenessCheckerTest {
         var self = Member.newBuilder().setID(number).setName("m" + number).build();
         var config = MemberSettings.of(Plan.mixed(1, 3), self, List.of(self));
         var network = new SimulatedNetwork(queue, random.split(), sent -> {});
-        return new Host(config, network, queue, random.split(), NO_OP, List.of());
+        return new Host(config, null, network, queue, random.split(), NO_OP, List.of());
     }
 
     private static final Host.Listener NO_OP = new Host.Listener() {

@@ -1,0 +1,52 @@
+package io.actd.actors.bootstrap;
+
+import io.actd.actors.bootstrap.DuplicateBootstrapDetector.Evidence;
+import io.actd.actors.bootstrap.StartProtocol.Stop;
+import io.actd.protocol.join.ClusterInfoResponse;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** With manual membership, a healthy cluster sends no requests, and the operator records new peer URLs with {@code member update}. */
+record ManualRunningRules(StartContext context, ManualMode mode, long memberId) implements RunningRules {
+    @Override
+    public boolean watchesAddresses() {
+        return false;
+    }
+
+    /**
+     * A member that has a leader learns of its removal from the log. One without a leader also believes a peer that was restarted
+     * with {@code --force-new-cluster}, but not a copy at an unknown address that was started in that way.
+     */
+    @Override
+    public Stop.@Nullable Cause onRemoved(LocalMember member, String address, ClusterInfoResponse response) {
+        boolean ofRecoveredPeer = response.getClusterId() == member.cluster().id() && context.isConfigured(address);
+        if (member.leader() != 0 || !(member.isPeer(response) || ofRecoveredPeer)) return null;
+        return context.flags.replaceLostDisks() && isReplaced(member, response)
+                ? Stop.Cause.REPLACED
+                : Stop.Cause.REMOVED;
+    }
+
+    /** Returns whether another member has this one's place. The advertised URLs prove nothing, because addresses can be swapped. */
+    private boolean isReplaced(LocalMember member, ClusterInfoResponse response) {
+        var recorded = member.cluster().peerUrlsOf(memberId);
+        var self = mode.find(context.flags.name());
+        var own = Set.copyOf(recorded.isEmpty() && self != null ? self.getPeerURLsList() : recorded);
+        return !own.isEmpty()
+                && response.getMembersList().stream()
+                        .anyMatch(other -> own.equals(Set.copyOf(other.getPeerURLsList())));
+    }
+
+    /** Every initial member took part in the bootstrap. If one of them now has another incarnation, its disk is at fault. */
+    @Override
+    public Evidence evidence(
+            DuplicateBootstrapDetector detector, LocalMember member, String address, ClusterInfoResponse response) {
+        boolean ofMember = member.cluster().members().stream()
+                .anyMatch(each -> each.getPeerURLsList().contains(address));
+        return ofMember ? Evidence.NONE : detector.evidence(response, context.isExpectedBy(response));
+    }
+
+    @Override
+    public String urlAdvice() {
+        return "correct the URLs with \"actdctl member update\"";
+    }
+}

@@ -1,0 +1,98 @@
+package io.actd.extensions;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A listen or advertise URL (spec V1).
+ *
+ * @param scheme http, https, unix or unixs
+ * @param host without brackets; may be empty for http; the socket path for a Unix URL
+ * @param port empty for Unix URLs
+ * @param text the URL as given
+ */
+public record Url(String scheme, String host, String port, String text) {
+    private static final Set<String> SCHEMES = Set.of("http", "https", "unix", "unixs");
+
+    /**
+     * Parses one URL, ignoring surrounding white space.
+     *
+     * @throws BadValueException with the message of V1
+     */
+    public static Url parse(String given) throws BadValueException {
+        var text = given.trim();
+        var schemeEnd = text.indexOf("://");
+        var scheme = schemeEnd < 0 ? "" : text.substring(0, schemeEnd);
+        if (!SCHEMES.contains(scheme)) {
+            throw new BadValueException("URL scheme must be http, https, unix, or unixs: " + text);
+        }
+        var rest = text.substring(schemeEnd + 3);
+        if (scheme.startsWith("unix")) return new Url(scheme, rest, "", text);
+        var authority = rest.split("[/?#]", 2)[0];
+        var colon = authority.lastIndexOf(':');
+        var host = colon < 0 ? authority : authority.substring(0, colon);
+        var bracketed = host.startsWith("[") && host.endsWith("]");
+        if (colon < 0 || (!bracketed && host.contains(":")) || !isPort(authority.substring(colon + 1))) {
+            throw new BadValueException("URL address does not have the form \"host:port\": " + text);
+        }
+        if (!authority.equals(rest)) throw new BadValueException("URL must not contain a path: " + text);
+        return new Url(
+                scheme, bracketed ? host.substring(1, host.length() - 1) : host, authority.substring(colon + 1), text);
+    }
+
+    /** Parses a comma-separated list, and returns it sorted and without duplicates. */
+    public static List<Url> parseList(String given) throws BadValueException {
+        var texts = new TreeSet<String>();
+        for (var part : given.split(",", -1)) texts.add(part.trim());
+        var urls = new ArrayList<Url>();
+        for (var text : texts) urls.add(parse(text));
+        return List.copyOf(urls);
+    }
+
+    /** Parses {@code n1=url,n2=url,n2=url} into peer URLs by member name, in the order given. Skips empty elements. */
+    public static Map<String, List<Url>> parseMap(String given) throws BadValueException {
+        var byName = new LinkedHashMap<String, List<Url>>();
+        for (var part : given.split(",", -1)) {
+            if (part.isBlank()) continue;
+            var equals = part.indexOf('=');
+            var name = equals < 0 ? part.trim() : part.substring(0, equals).trim();
+            var url = equals < 0 ? "" : part.substring(equals + 1);
+            if (url.isEmpty()) throw new BadValueException("empty URL given for \"" + name + "\"");
+            byName.computeIfAbsent(name, n -> new ArrayList<>()).add(parse(url));
+        }
+        return byName;
+    }
+
+    /** Returns whether the scheme is {@code https} or {@code unixs}. */
+    public boolean secure() {
+        return scheme.endsWith("s");
+    }
+
+    /** Returns whether this is a Unix domain socket. */
+    public boolean unix() {
+        return scheme.startsWith("unix");
+    }
+
+    /** Returns {@code host:port} for the given port, with an IPv6 address in brackets. */
+    public String authority(int otherPort) {
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + otherPort;
+    }
+
+    /** Returns the TCP port. Not defined for Unix URLs. */
+    public int portNumber() {
+        return Integer.parseInt(port);
+    }
+
+    private static boolean isPort(String text) {
+        return text.matches("\\d{1,5}") && Integer.parseInt(text) <= 65535;
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}

@@ -1,0 +1,97 @@
+package io.actd.extensions.managed;
+
+import com.google.protobuf.Message;
+import io.actd.extensions.AutoJoin;
+import io.actd.extensions.Extension;
+import io.actd.extensions.Flags;
+import io.actd.extensions.MemberSetup;
+import io.actd.protocol.api.MemberAddRequest;
+import io.actd.protocol.api.MemberPromoteRequest;
+import io.actd.protocol.api.MemberRemoveRequest;
+import io.actd.protocol.extension.ManagedMembership;
+import io.actd.protocol.extension.MemberDrainRequest;
+import io.actd.protocol.extension.MembershipEvent;
+import io.actd.protocol.extension.MembershipSetRequest;
+import io.actd.protocol.extension.MembershipSettings;
+import io.actd.requests.RpcMethod;
+import io.actd.requests.cluster.ClusterChange;
+import io.actd.statemachine.StateExtension;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lets the leader manage the membership if the members run with {@code --voters}. */
+public final class ManagedExtension implements Extension {
+    private static final Logger log = LoggerFactory.getLogger(ManagedExtension.class);
+
+    @Override
+    public List<StateExtension> state() {
+        return List.of(new ManagedState());
+    }
+
+    @Override
+    public Map<String, String> defaults(Flags flags) {
+        return ManagedFlags.isEnabled(flags) ? ManagedFlags.defaults(flags) : Map.of();
+    }
+
+    @Override
+    public Optional<AutoJoin> autoJoin(Flags flags) {
+        return ManagedFlags.mode(flags);
+    }
+
+    @Override
+    public void validate(Flags flags) {
+        ManagedFlags.mode(flags);
+    }
+
+    @Override
+    public void setUp(MemberSetup setup) {
+        addMethods(setup);
+        var settings = ManagedFlags.isEnabled(setup.flags()) ? ManagedFlags.settings(setup.flags()) : null;
+        var meters = new ManagedMeters(setup.metrics());
+        Consumer<MembershipEvent> count = meters::count;
+        setup.setMembershipController(new ManagedController(settings, count.andThen(setup.eventPublisher())));
+        setup.onOpened(member -> meters.bind(member.api()));
+        if (settings != null)
+            setup.onServing(member ->
+                    warnIfOverridden(settings, ManagedTable.of(member.api()).get()));
+    }
+
+    private static void addMethods(MemberSetup setup) {
+        setup.addMethod(RpcMethod.of(
+                        "MembershipSet",
+                        MembershipSetRequest.getDefaultInstance(),
+                        request -> new ManagedCommands.Configure(request, 0))
+                .at("/v3/actd/membership/set"));
+        setup.addMethod(RpcMethod.of(
+                        "MemberDrain",
+                        MemberDrainRequest.getDefaultInstance(),
+                        request -> new ManagedCommands.Drain(request, 0))
+                .at("/v3/actd/member/drain"));
+        setup.addMethod(guarded("MemberAdd", MemberAddRequest.getDefaultInstance(), ClusterChange.Add::new));
+        setup.addMethod(
+                guarded("MemberPromote", MemberPromoteRequest.getDefaultInstance(), ClusterChange.Promote::new));
+        setup.addMethod(guarded("MemberRemove", MemberRemoveRequest.getDefaultInstance(), ClusterChange.Remove::new));
+    }
+
+    private static <Q extends Message> RpcMethod<Q> guarded(
+            String name, Q prototype, Function<Q, ClusterChange> manual) {
+        return RpcMethod.of(name, prototype, manual.andThen(OperatorChange::new));
+    }
+
+    /** Warns if the cluster's settings are not those of the flags. */
+    private static void warnIfOverridden(MembershipSettings flags, ManagedMembership cluster) {
+        var current = cluster.getSettings().toBuilder().clearPaused();
+        if (current.getLeaderZone().isEmpty()) current.clearLeaderZone();
+        if (!cluster.hasSettings() || current.build().equals(flags)) return;
+        log.atWarn()
+                .addKeyValue("flags", ManagedCommands.describe(flags))
+                .addKeyValue("cluster", ManagedCommands.describe(current.build()))
+                .log(
+                        "the flags differ from the cluster's membership settings, which apply; change those with \"actdctl cluster set\"");
+    }
+}

@@ -1,0 +1,68 @@
+package io.actd.extensions.managed;
+
+import io.actd.actors.bootstrap.JoinRules;
+import io.actd.actors.bootstrap.Joining;
+import io.actd.actors.bootstrap.RunningRules;
+import io.actd.actors.bootstrap.StartContext;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberRemovedException;
+import io.actd.extensions.AutoJoin;
+import io.actd.extensions.Url;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.identity.MemberIds;
+import io.actd.protocol.api.Member;
+import io.actd.protocol.join.ProcessFlags;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Managed membership as the start protocol and the process see it. {@code --voters} turns it on.
+ *
+ * @param processFlags what this process tells the others about itself
+ * @param discoveryUrls not empty
+ */
+record ManagedMode(ProcessFlags processFlags, List<Url> discoveryUrls, String zone) implements AutoJoin {
+    @Override
+    public String flag() {
+        return "--voters";
+    }
+
+    @Override
+    public List<Member> initialMembers() {
+        return initialMembers(processFlags);
+    }
+
+    /** Returns the members that a process with these flags bootstraps with. Their IDs derive from their names and the token. */
+    static List<Member> initialMembers(ProcessFlags flags) {
+        return flags.getInitialMembersList().stream()
+                .map(name -> Member.newBuilder()
+                        .setID(MemberIds.initial(List.of(name), "," + flags.getToken()))
+                        .setName(name)
+                        .build())
+                .toList();
+    }
+
+    @Override
+    public JoinRules joinRules(StartContext context, Joining joining) {
+        return new ManagedJoinRules(context, processFlags, joining);
+    }
+
+    @Override
+    public RunningRules runningRules(StartContext context, long memberId) {
+        return new ManagedRunningRules(context, memberId);
+    }
+
+    @Override
+    public JoinHandler joinHandler(Clock clock, Duration electionTimeout) {
+        return new JoinAcceptor(processFlags, clock, electionTimeout);
+    }
+
+    @Override
+    public Optional<String> exitMessage(MemberApi member) {
+        var table = ManagedTable.of(member);
+        var removed = String.valueOf(new MemberRemovedException().getMessage());
+        if (!table.isEnabled()) return Optional.of(removed);
+        return table.isDrained(processFlags.getName()) ? Optional.of(removed + ": it was drained") : Optional.empty();
+    }
+}
