@@ -1,7 +1,6 @@
 package io.actd.requests;
 
 import com.google.protobuf.Message;
-import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.member.MemberApi;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -11,288 +10,519 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.RequestId;
+import io.actd.protocol.api.TxnRequest;
 import io.actd.requests.scheduler.Client;
 import io.actd.requests.scheduler.Flow;
+import io.actd.requests.scheduler.LogAdmission;
 import io.actd.requests.scheduler.Requester;
 import io.actd.statemachine.auth.AuthChecks;
+import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.Consistency;
+import io.actd.statemachine.operation.Operation.Priority;
+import io.actd.statemachine.operation.Operation.Work;
 import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.Query;
+import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation in progress, and what it may use. An operation that another one has started shares the lifetime, the priority and
- * the trace of the client's call. Thread-safe.
+ * One operation in progress. Every request of every transport goes through the numbered steps below, in this order:
  *
- * <p>A deadline sets no timer: queues drop late calls, the log has its request timeout (spec OP-61), and clients enforce
- * their own deadlines. {@link #markBlocking} changes that.
+ * <pre>
+ *   accept → reserve memory → verify token → admit → validate → authorize → await feature → schedule → execute → respond
+ * </pre>
+ *
+ * <p>Each step ends by calling the next one, at once if it has nothing to wait for. The steps act only on what the {@link Operation}
+ * declares. A step rejects the request by throwing. The steps may run on different threads, but never at the same time.
+ *
+ * <p>An operation may start other operations, as a lock starts a transaction. Each of them is a nested call. It begins at the step
+ * "validate", and shares the lifetime, the priority and the memory of the client's call.
+ *
+ * <p>A deadline usually sets no timer, because queues drop late calls, the log has its own timeout (spec OP-61), and gRPC clients
+ * enforce their deadlines themselves. The public methods are thread-safe.
  */
 public final class Call implements Requester {
+    /** The heap that a pending call uses in addition to the bytes of its request. */
+    private static final long CALL_BYTES = 1024;
+
+    /** The additional heap for each operation of a txn. */
+    private static final long OPERATION_BYTES = 150;
+
+    /** The limits for a nested call, whose shape no client has chosen. */
+    private static final RequestLimits NO_LIMITS = new RequestLimits(Integer.MAX_VALUE, Integer.MAX_VALUE, 0);
+
+    private static final int VERSION_POLLS = 100;
+    private static final Duration VERSION_POLL_INTERVAL = Duration.ofMillis(50);
+
     /** Spec W-29. */
     private static final int CHECKS_WITHOUT_LEADER = 3;
 
-    final Operation operation;
-    final Operation.Policy policy;
-    /** The client's call, which may be this one. */
-    final Call root;
-    /** Completes with the response of the client's call, with null if that was a stream, or with an {@link RpcException}. */
-    final CompletableFuture<@Nullable Message> outcome;
-    /** Accounts for the request while any step refers to it. */
-    final MemoryBudgets.Reservation requestMemory;
-
     private final RequestProcessor processor;
+    private final Operation operation;
+    private final Operation.Policy policy;
     private final Caller caller;
+
+    /** The client's call, which is this one unless this one is nested. */
+    private final Call root;
+
+    // These belong to the client's call.
+    private final Observers observers;
     private final CallTimes times;
     private final long startNanos;
+    private final CompletableFuture<GrpcStatus> ended;
 
-    // Each is set by one step, and read by later ones.
-    RequestMetrics.@Nullable Trace trace;
-    /** The only term in which this member may append the command, as its leader; 0 for any. */
-    long term;
-    /** Whether the call has waited for another client, as a lock does. */
-    boolean blocking;
+    /** What the steps of this call produce for whoever has started them. */
+    private final CompletableFuture<Object> result = new CompletableFuture<>();
 
-    volatile Observers observers = Observers.NONE;
+    /** Accounts for the request as long as a step refers to it. */
+    private final MemoryBudgets.Reservation requestMemory;
 
-    private @Nullable AuthChecks permissions;
-    private @Nullable Client client;
+    // Each of these is set by one step and read by later ones.
+    private Function<ResponseBody, ?> encoder = Function.identity();
     private MemoryBudgets memory;
+    private @Nullable Client client;
+    private @Nullable AuthChecks permissions;
+    private LogAdmission.@Nullable Permit logPermit;
+    private long term;
+    private boolean opensStream;
+    private boolean blocking;
 
-    Call(RequestProcessor processor, Operation operation, Caller caller, @Nullable Call root) {
+    private Call(
+            RequestProcessor processor, Operation operation, Caller caller, Observers observers, @Nullable Call root) {
         this.processor = processor;
         this.operation = operation;
         this.policy = operation.policy();
         this.caller = caller;
+        this.observers = observers;
         this.root = root == null ? this : root;
-        this.outcome = root == null ? new CompletableFuture<>() : root.outcome;
+        this.ended = root == null ? new CompletableFuture<>() : root.ended;
         this.times = root == null ? new CallTimes() : root.times;
-        this.startNanos =
-                root != null ? root.startNanos : nanoTime() - caller.origin().queuedNanos();
-        this.memory = root != null ? root.memory : clientMemory();
+        this.startNanos = root == null ? nanoTime() - caller.origin().queuedNanos() : root.startNanos;
+        this.memory = root == null ? clientMemory() : root.memory;
         this.requestMemory = requestShare().reserve();
     }
 
     /**
-     * An admitted request is charged to the share in which the transport has found room, even if its client turns out to be another.
-     * Otherwise that share would never fill up, and would admit requests without limit.
+     * Creates a call that the member makes itself. No metric and no listener sees it.
+     *
+     * @param term the only term in which this member may append the command, as its leader; 0 for any
      */
-    private MemoryBudgets.Share requestShare() {
-        var lifetime = caller.origin().lifetime();
-        boolean admitted = lifetime != null && lifetime.admittedBytes().get() > 0;
-        return admitted ? caller.memory(Budget.CALLS, memory) : memory(Budget.CALLS);
+    static Call ofMember(RequestProcessor processor, Operation operation, Caller member, long term) {
+        var call = new Call(processor, operation, member, Observers.NONE, null);
+        call.term = term;
+        return call;
     }
 
-    /** If the transport has found the user, the token is not validated again for this. */
-    private MemoryBudgets clientMemory() {
-        var view = Objects.requireNonNullElse(caller.origin().memory(), processor.memory());
-        var owner = view.client() instanceof Client known && known.kind() == Client.Kind.USER ? known : client();
-        return view.forClient(owner, policy.priority().isPrivileged());
+    private Call nested(Operation other, Caller as) {
+        return new Call(processor, other, as, observers, root);
     }
 
-    /** Verifies the JWT of the client's call. From then on the call uses the share of its user, if the token is valid. */
-    Done verifyToken() {
-        processor.authenticator.verify(caller);
-        client = null;
-        memory = clientMemory();
-        return Done.getInstance();
-    }
+    // The steps, in order.
 
-    /** Returns what the call does. For a stream, it is the operation of an empty request. */
-    public Operation operation() {
-        return operation;
-    }
-
-    /** Returns the policy of the operation. */
-    public Operation.Policy policy() {
-        return policy;
-    }
-
-    /** Returns when the client's request arrived, on the member's clock. */
-    public long startNanos() {
-        return startNanos;
-    }
-
-    /** Returns whether the call has waited for another client, as a lock does. */
-    public boolean isBlocking() {
-        return blocking;
-    }
-
-    /** Returns the user, or else the name in the certificate; null if there is neither, or if the token is invalid. */
-    public @Nullable String userName() {
-        return processor.authenticator.userName(caller);
-    }
-
-    /** Returns the observers of the client's call. */
-    public CallListener.Observer observers() {
-        return root.observers;
-    }
-
-    /** Returns the client and its metadata. */
-    public Caller caller() {
-        return caller;
-    }
-
-    /** Returns whose share the call uses. */
-    public Client client() {
-        var known = root.client;
-        if (known == null) {
-            known = processor.client(root.caller);
-            root.client = known;
-        }
-        return known;
-    }
-
-    @Override
-    public Flow flow() {
-        return new Flow(root.policy.priority(), client(), caller.connection());
-    }
-
-    /** Returns the executor for a step that reads the store. Tasks run in fair order, and are never dropped. */
-    public Executor executor(Operation.Work work) {
-        return processor.scheduler().executor(this, work);
-    }
-
-    /** Returns where the time of the client's call has gone so far. */
-    public CallTimes times() {
-        return times;
-    }
-
-    @Override
-    public void onDequeued(long waitedNanos) {
-        times.add(CallTimes.Phase.QUEUE, waitedNanos);
-        processor.metrics().recordQueued(root.policy.priority(), waitedNanos);
-    }
-
-    <T> T timeRead(Supplier<T> step) {
-        long startNanos = nanoTime();
+    /** Step 1: creates the call of a client. It has failed already if this member cannot serve it (spec O-1). */
+    static <Q extends Message> Call accept(RequestProcessor processor, RpcMethod<Q> method, Q request, Caller caller) {
+        Operation operation;
+        RequestException malformedMetadata = null;
         try {
-            return step.get();
-        } finally {
-            times.add(CallTimes.Phase.READ, nanoTime() - startNanos);
+            operation = method.operation().apply(request, caller);
+        } catch (RequestException e) {
+            operation = method.operation().apply(request, Caller.MEMBER);
+            malformedMetadata = e;
+        }
+        var call = new Call(processor, operation, caller, Observers.start(processor, method, request, caller), null);
+        if (caller.origin().queuedNanos() > 0) call.onDequeued(caller.origin().queuedNanos());
+        var refusal = call.refusal();
+        if (malformedMetadata != null) call.fail(RpcException.of(malformedMetadata));
+        else if (refusal != null) call.fail(refusal);
+        return call;
+    }
+
+    private @Nullable EtcdError refusal() {
+        boolean needsVoter =
+                switch (policy.servedBy()) {
+                    case VOTERS -> true;
+                    case READERS -> !processor.settings().learnerReads();
+                    case ALL -> false;
+                };
+        if (needsVoter && member().isManualLearner()) return EtcdError.NOT_SUPPORTED_FOR_LEARNER; // spec M-14
+        var outOfService = serviceError();
+        if (outOfService != null) return outOfService;
+        if (!caller.apiVersionIsUtf8()) return EtcdError.INVALID_CLIENT_API_VERSION;
+        return caller.requireLeader() && !member().status().hasLeader() ? EtcdError.NO_LEADER : null; // spec MD-2
+    }
+
+    /** Runs the remaining steps of a unary call. The future fails only with {@link RpcException}. */
+    <T> CompletableFuture<T> serve(Function<ResponseBody, T> responseEncoder) {
+        encoder = responseEncoder;
+        return start(() -> reserveMemory(operation.request()));
+    }
+
+    /**
+     * Runs steps 2 to 4 for a streaming call, and completes when it is admitted. Each of its requests then becomes a nested call.
+     *
+     * @param waiting the request that the stream holds while its token is verified; null if the token needs no verification
+     */
+    CompletableFuture<?> admitStream(@Nullable Message waiting) {
+        return start(waiting == null ? this::admit : () -> reserveMemory(waiting));
+    }
+
+    /** Step 2: reserves the heap that the request occupies until there is a response. */
+    private void reserveMemory(Message request) {
+        if (hasEnded()) return;
+        if (tryReserve(request)) verifyToken();
+        else fail(RpcException.noMemory());
+    }
+
+    /**
+     * Step 3: checks the signature of a JWT that is not cached, on a pool. Until then the call uses the share of its certificate or
+     * address, so that a flood of invalid tokens delays only itself.
+     */
+    private void verifyToken() {
+        if (!processor.authenticator().needsVerification(caller)) {
+            admit();
+            return;
+        }
+        runOn(Work.VERIFY, () -> {
+            processor.authenticator().verify(caller);
+            client = null;
+            memory = clientMemory();
+            admit();
+        });
+    }
+
+    /** Step 4: shows the call to the {@link CallListener}s, which may reject it or make it wait. */
+    private void admit() {
+        var wait = observers.admit(this);
+        if (wait == null) onAdmitted();
+        else after(wait.thenRunAsync(() -> {}, processor.system().executionContext()), done -> onAdmitted());
+    }
+
+    private void onAdmitted() {
+        if (hasEnded() || observers.isStream()) {
+            requestMemory.close();
+            if (!hasEnded()) result.complete(Done.getInstance());
+        } else {
+            validate();
         }
     }
 
-    long nanoTime() {
-        return state().clock().nanoTime();
+    /** Step 5: rejects a request that is malformed in any state. */
+    private void validate() {
+        RequestException.throwIfError(serviceError());
+        operation.validate(isNested() ? NO_LIMITS : processor.settings().limits());
+        authorize();
     }
 
-    /** Returns the member that serves the call. */
-    public MemberApi member() {
-        return processor.member;
+    /**
+     * Step 6: waits until the member's state is as recent as the operation needs, and checks the permissions in that state. A member
+     * may lag behind a new token or a new permission, so it catches up before it rejects a token or a write.
+     */
+    private void authorize() {
+        if (policy.consistency() != Consistency.SERIALIZABLE) {
+            awaitReadIndex(policy.consistency(), this::authorizeNow);
+            return;
+        }
+        try {
+            permissions();
+        } catch (RequestException denied) {
+            if (isWrite() && denied.error() != EtcdError.INVALID_AUTH_TOKEN)
+                awaitReadIndex(Consistency.REPLICATED, this::authorizeNow);
+            else after(awaitToken(), done -> authorizeNow());
+            return;
+        }
+        awaitFeature(VERSION_POLLS);
     }
 
-    /** Returns the applied state. Do not keep it, because a snapshot replaces it. */
-    public State state() {
-        return member().state().current();
+    private void authorizeNow() {
+        permissions();
+        awaitFeature(VERSION_POLLS);
     }
 
-    /** Returns the processor, for its settings and for what all calls share. */
-    public RequestProcessor processor() {
-        return processor;
+    /**
+     * Step 7: requires that all members support the operation. A new, restored or upgraded cluster needs a moment to decide its
+     * version, so this polls for a while.
+     */
+    private void awaitFeature(int pollsLeft) {
+        var feature = feature();
+        if (feature == Feature.ETCD || member().state().members().allows(feature)) {
+            schedule();
+            return;
+        }
+        EtcdError.NOT_CAPABLE.throwIf(pollsLeft == 0 || someMemberLacks(feature));
+        after(processor.delay(VERSION_POLL_INTERVAL), done -> awaitFeature(pollsLeft - 1));
     }
 
-    /** Returns the caller's share of a memory budget. */
-    public MemoryBudgets.Share memory(Budget budget) {
-        return memory.of(budget);
+    /**
+     * Step 8: waits for the call's turn. A command needs room in the log, and the {@link Proposer} checks the alarms for it. Any other
+     * operation needs a thread, unless it is a lookup.
+     */
+    private void schedule() {
+        if (operation instanceof Command command) {
+            after(processor.proposer().awaitRoom(command, this), permit -> {
+                logPermit = permit;
+                execute(Work.LOOKUP);
+            });
+        } else {
+            RequestException.throwIfError(member().state().alarms().check(policy.blockedBy()));
+            var work = operation.cost(state()).work();
+            runOn(work, () -> execute(work));
+        }
     }
 
-    /** Returns an empty reservation for a long-lived call, which must be closed. Each denial is counted and logged as this limit. */
-    public MemoryBudgets.Reservation reserve(Budget budget, Limit limit) {
-        var limits = processor.limits();
-        Object address = Objects.requireNonNullElse(caller.origin().address(), "");
-        return memory(budget).reserve(deniedBytes -> limits.onExceeded(limit, address));
-    }
-
-    /** Authorizes the operation, unless no user or role has changed since the last time, and returns the permissions. */
-    public Permissions permissions() {
-        var checked = permissions;
-        if (checked != null && checked.auth() == member().state().auth()) return checked;
-        var mode = policy.audit() == Operation.AuditKind.READ ? AuthChecks.Mode.CURRENT_REVISION : AuthChecks.Mode.FULL;
-        checked = processor.authenticator.permissions(
-                caller,
-                policy.priority() == Operation.Priority.STATUS,
-                operation instanceof Command ? AuthChecks.Mode.PRELIMINARY : mode,
-                this::onIdentified);
-        if (checked.auth().enabled()) operation.authorize(checked, state());
-        permissions = checked;
-        return checked;
-    }
-
-    /** Saves {@link #client} a second validation of the token, and corrects it if this member did not know the token at first. */
-    void onIdentified(AuthInfo identity) {
-        if (caller.credentials() instanceof Caller.Credentials.Presented
-                && !identity.user().isEmpty()) root.client = new Client(Client.Kind.USER, identity.user());
-    }
-
-    /** Throws {@link RequestException} unless the caller may make this request now. */
-    public void authorize(Operation other) {
-        new Call(processor, other, caller, root).permissions();
-    }
-
-    /** Completes once this member can validate the caller's token, which another member may have issued a moment ago. */
-    public CompletableFuture<?> awaitToken() {
-        return processor.authenticator.isTokenAhead(caller) ? awaitReadIndex(Consistency.LINEARIZABLE) : Stages.DONE;
-    }
-
-    /** Completes once everything committed before is applied here (spec RG-1). It tries again once if the leader changes. */
-    CompletableFuture<?> awaitReadIndex(Consistency consistency) {
-        var ready = new CompletableFuture<Done>();
-        long startNanos = nanoTime();
-        member().linearizableRead(new ReadTask() {
-            private boolean retried;
-
-            @Override
-            public void run() {
-                times.add(CallTimes.Phase.READ_INDEX, nanoTime() - startNanos);
-                ready.complete(Done.getInstance());
+    /** Step 9: does the work, which ends with {@link #complete} or {@link #completeExceptionally}. */
+    private void execute(Work work) {
+        switch (operation) {
+            case StreamOperation stream when opensStream -> result.complete(stream.open(this));
+            case Command command -> processor.proposer().propose(command, this, Objects.requireNonNull(logPermit));
+            case Query query -> QueryRunner.run(query, this);
+            case Procedure procedure -> {
+                long begin = nanoTime();
+                var response = procedure.execute(this);
+                if (work != Work.LOOKUP) times.add(CallTimes.Phase.READ, nanoTime() - begin);
+                after(response, message -> complete(body(message)));
             }
+            default -> throw new IllegalArgumentException(operation.getClass() + " has no single response");
+        }
+    }
 
-            @Override
-            public void reject(EtcdError error) {
-                if (error == EtcdError.LEADER_CHANGED && !retried) {
-                    retried = true;
-                    member().linearizableRead(this);
-                    return;
-                }
-                times.add(CallTimes.Phase.READ_INDEX, nanoTime() - startNanos);
-                boolean likeWrite = consistency == Consistency.REPLICATED
-                        && error == EtcdError.TIMEOUT
-                        && !member().status().hasLeader();
-                ready.completeExceptionally(new RequestException(likeWrite ? EtcdError.DEADLINE_EXCEEDED : error));
+    /** Ends the steps with a response. */
+    void complete(ResponseBody body) {
+        if (isNested()) run(() -> result.complete(encoder.apply(body)));
+        else respond(body);
+    }
+
+    /** Step 10: encodes the response and ends the call. From here on the response holds the memory, in place of the request. */
+    private void respond(ResponseBody body) {
+        requestMemory.close();
+        if (remainingNanos() < 0) fail(EtcdError.DEADLINE_EXCEEDED);
+        try {
+            if (!hasEnded()) {
+                body.resize(body.sizeBytes());
+                var encoded = encoder.apply(body);
+                if (end(GrpcStatus.OK, body) && result.complete(encoded)) return;
             }
+        } catch (Throwable e) {
+            fail(responseErrors().apply(e));
+        }
+        body.close();
+    }
+
+    /** Ends the steps with a failure. */
+    void completeExceptionally(Throwable failure) {
+        if (logPermit != null) logPermit.release(false, 0);
+        if (isNested()) {
+            result.completeExceptionally(failure);
+        } else {
+            requestMemory.close();
+            fail(clientError(failure));
+        }
+    }
+
+    // How a step leads to the next.
+
+    @SuppressWarnings("unchecked") // each caller knows what its steps produce
+    private <T> CompletableFuture<T> start(Runnable firstStep) {
+        run(firstStep);
+        return (CompletableFuture<T>) result;
+    }
+
+    /** Runs a step on this thread. If it throws, the steps end with that failure. */
+    void run(Runnable step) {
+        try {
+            step.run();
+        } catch (Throwable e) {
+            completeExceptionally(e);
+        }
+    }
+
+    /** Runs a lookup at once, and other work on its pool when it is the client's turn. The step is dropped if the client goes. */
+    void runOn(Work work, Runnable step) {
+        if (work == Work.LOOKUP) {
+            step.run();
+            return;
+        }
+        var ran = processor.scheduler().submit(this, work, () -> {
+            run(step);
+            return Done.getInstance();
         });
-        return ready;
+        after(ran, done -> {});
     }
+
+    /** Runs a step with the value of a stage. If the stage fails, the steps end with that failure. */
+    <T> void after(CompletionStage<T> stage, Consumer<T> step) {
+        var future = stage.toCompletableFuture();
+        if (future.state() == Future.State.SUCCESS) {
+            step.accept(future.resultNow());
+            return;
+        }
+        future.handle((value, failure) -> {
+            if (failure == null) run(() -> step.accept(value));
+            else completeExceptionally(failure);
+            return null;
+        });
+    }
+
+    /** Runs a step once this member has applied everything that was committed before (spec RG-1). */
+    void awaitReadIndex(Consistency consistency, Runnable step) {
+        ReadIndexWait.start(this, consistency, () -> run(step), this::completeExceptionally);
+    }
+
+    // The end of the client's call.
+
+    /** Ends the client's call at once, unless it has ended. Any thread may do this while a step is still running. */
+    void fail(RpcException failure) {
+        if (end(failure.status(), null)) root.result.completeExceptionally(failure);
+    }
+
+    void fail(EtcdError error) {
+        fail(new RpcException(error));
+    }
+
+    /** Ends a streaming call that has sent its last response. */
+    void endStream() {
+        end(GrpcStatus.OK, null);
+    }
+
+    /** Every call ends here. Returns false if it had ended before. */
+    private boolean end(GrpcStatus status, @Nullable ResponseBody unaryResponse) {
+        if (!ended.complete(status)) return false;
+        observers.end(root, status, unaryResponse);
+        return true;
+    }
+
+    boolean hasEnded() {
+        return ended.isDone();
+    }
+
+    /** Runs the action when the client's call has ended, in whatever way. */
+    public void onClose(Runnable action) {
+        ended.thenRun(action);
+    }
+
+    /** Runs the action if the client's call ends with an error. */
+    void onFailure(Consumer<RpcException> action) {
+        ended.thenAccept(status -> {
+            if (!status.equals(GrpcStatus.OK)) action.accept(new RpcException(status));
+        });
+    }
+
+    /** Frees the memory of a response stream. Its last messages may wait in the transport after the call has ended. */
+    public void releaseWhenSent(Runnable release) {
+        var lifetime = caller.origin().lifetime();
+        onClose(lifetime == null ? release : () -> lifetime.released().thenRun(release));
+    }
+
+    /**
+     * Declares that the call may wait indefinitely, and that it has reserved its memory with {@link #reserve}. From now on it fails
+     * if its client goes away, and for the same reasons as an endless stream. Then {@code onFailure} runs.
+     */
+    public void markBlocking(Runnable onFailure) {
+        root.blocking = true;
+        requestMemory.close();
+        onFailure(failure -> onFailure.run());
+        var lifetime = caller.origin().lifetime();
+        if (lifetime != null) lifetime.cancelled().thenRun(() -> fail(new RpcException(GrpcStatus.CONTEXT_CANCELED)));
+        failAtDeadline();
+        failWithoutLeader();
+        processor.failOnStop(this);
+    }
+
+    /** Starts a timer that fails the call at its deadline, if it has one. */
+    void failAtDeadline() {
+        if (caller.deadlineNanos() == 0 || hasEnded()) return;
+        var system = processor.system();
+        var remaining = Duration.ofNanos(Math.max(0, remainingNanos()));
+        Runnable expire = () -> fail(EtcdError.DEADLINE_EXCEEDED);
+        onClose(system.scheduler().scheduleOnce(remaining, expire, system.executionContext())::cancel);
+    }
+
+    /** If the caller requires a leader, fails the call when several checks in a row find none (spec W-29). */
+    void failWithoutLeader() {
+        if (!caller.requireLeader()) return;
+        var withoutLeader = new AtomicInteger();
+        Runnable check = () -> {
+            if (member().status().hasLeader()) withoutLeader.set(0);
+            else if (withoutLeader.incrementAndGet() >= CHECKS_WITHOUT_LEADER) fail(EtcdError.NO_LEADER);
+        };
+        var system = processor.system();
+        var interval = processor.settings().electionTimeout();
+        onClose(
+                system.scheduler().scheduleWithFixedDelay(interval, interval, check, system.executionContext())
+                        ::cancel);
+    }
+
+    void failIfOutOfService() {
+        var error = serviceError();
+        if (error != null) fail(error);
+    }
+
+    private RpcException clientError(Throwable failure) {
+        var error = RpcException.of(failure);
+        if (error.is(EtcdError.TOO_MANY_REQUESTS) && isAbandoned())
+            return new RpcException(GrpcStatus.CONTEXT_CANCELED);
+        return policy.audit() == Operation.AuditKind.LOCK ? error.asLockError() : error;
+    }
+
+    /** Maps a failure to send the response. After a write, any other error would imply that the write was not applied. */
+    Function<Throwable, RpcException> responseErrors() {
+        Function<Throwable, RpcException> logged = RpcException::of;
+        return isWrite() ? logged.andThen(cause -> new RpcException(EtcdError.RESPONSE_DROPPED)) : logged;
+    }
+
+    // Nested calls.
 
     /**
      * Runs another operation for the same caller, with all its checks. Its response must be small. Dependent stages may run on the
      * applier's thread, and must not block.
      */
     public <R extends Message> CompletableFuture<R> execute(Operation other, Class<R> responseType) {
-        return execute(other, caller, responseType);
+        return nested(other, caller).serveNested(responseType);
     }
 
     /** Like {@link #execute(Operation, Class)}, for a user whose token need not be valid any more. */
     public <R extends Message> CompletableFuture<R> executeAs(AuthInfo user, Operation other, Class<R> responseType) {
-        return execute(other, Caller.of(caller.origin(), new Caller.Credentials.Trusted(user)), responseType);
+        var trusted = Caller.of(caller.origin(), new Caller.Credentials.Trusted(user));
+        return nested(other, trusted).serveNested(responseType);
     }
 
-    private <R extends Message> CompletableFuture<R> execute(Operation other, Caller as, Class<R> responseType) {
-        return processor
-                .process(new Call(processor, other, as, root))
-                .thenApply(body -> RequestProcessor.small(body, responseType));
+    private <R extends Message> CompletableFuture<R> serveNested(Class<R> responseType) {
+        encoder = body -> body.toSmall(responseType);
+        return start(this::validate);
+    }
+
+    /** Runs a {@link StreamOperation} for the same caller, with all its checks, and returns its responses. */
+    Source<ResponseBody, NotUsed> open(StreamOperation stream) {
+        var call = nested(stream, caller);
+        call.opensStream = true;
+        if (!call.tryReserve(stream.request())) return Source.failed(RpcException.noMemory());
+        var opened = call.<Source<ResponseBody, NotUsed>>start(call::validate).handle((responses, failure) -> {
+            // The request is held until now even if the client has gone. An endless stream has a budget of its own.
+            if (stream.isEndless()) call.requestMemory.close();
+            else onClose(call.requestMemory::close);
+            return failure == null ? responses : Source.<ResponseBody>failed(call.clientError(failure));
+        });
+        return Source.completionStageSource(opened).mapMaterializedValue(stage -> NotUsed.getInstance());
+    }
+
+    /** Throws {@link RequestException} unless the caller may make this request now. */
+    public void authorize(Operation other) {
+        nested(other, caller).permissions();
     }
 
     /** Adapts a request to the member's actors, which respond to a callback. */
@@ -309,65 +539,208 @@ public final class Call implements Requester {
         return response;
     }
 
-    /** Runs the action when the client's call has ended, in whatever way. */
-    public void onClose(Runnable action) {
-        outcome.handle((response, failure) -> {
-            action.run();
-            return null;
-        });
+    // The caller.
+
+    /** Returns the client and its metadata. */
+    public Caller caller() {
+        return caller;
     }
 
-    /** Frees the memory of a response stream. Its last messages may wait in the transport after the call has ended. */
-    public void releaseWhenSent(Runnable release) {
-        var lifetime = caller.origin().lifetime();
-        onClose(lifetime == null ? release : () -> lifetime.released().thenRun(release));
+    /** Returns whose share the call uses. */
+    public Client client() {
+        var known = root.client;
+        if (known == null) {
+            known = processor.client(root.caller);
+            root.client = known;
+        }
+        return known;
+    }
+
+    /** Returns the user, or else the name in the certificate; null if there is neither, or if the token is invalid. */
+    public @Nullable String userName() {
+        return processor.authenticator().userName(caller);
+    }
+
+    /** Authorizes the operation, unless no user or role has changed since the last time, and returns the permissions. */
+    public Permissions permissions() {
+        var checked = permissions;
+        if (checked != null && checked.auth() == member().state().auth()) return checked;
+        var mode = policy.audit() == Operation.AuditKind.READ ? AuthChecks.Mode.CURRENT_REVISION : AuthChecks.Mode.FULL;
+        checked = checkPermissions(operation instanceof Command ? AuthChecks.Mode.PRELIMINARY : mode);
+        permissions = checked;
+        return checked;
+    }
+
+    /** Authorizes the operation in the current state, and returns the permissions. */
+    AuthChecks checkPermissions(AuthChecks.Mode mode) {
+        boolean forStatus = policy.priority() == Priority.STATUS;
+        var checks = processor.authenticator().permissions(caller, forStatus, mode, this::onIdentified);
+        if (checks.auth().enabled()) operation.authorize(checks, state());
+        return checks;
+    }
+
+    /** Saves {@link #client} a second validation of the token, and corrects it if this member did not know the token at first. */
+    private void onIdentified(AuthInfo identity) {
+        if (caller.credentials() instanceof Caller.Credentials.Presented
+                && !identity.user().isEmpty()) root.client = new Client(Client.Kind.USER, identity.user());
+    }
+
+    /** Completes once this member can validate the caller's token, which another member may have issued a moment ago. */
+    public CompletableFuture<?> awaitToken() {
+        var known = new CompletableFuture<Done>();
+        Runnable complete = () -> known.complete(Done.getInstance());
+        if (!processor.authenticator().isTokenAhead(caller)) complete.run();
+        else ReadIndexWait.start(this, Consistency.LINEARIZABLE, complete, known::completeExceptionally);
+        return known;
+    }
+
+    // Memory.
+
+    /** Returns the caller's share of a memory budget. */
+    public MemoryBudgets.Share memory(Budget budget) {
+        return memory.of(budget);
+    }
+
+    /** Returns an empty reservation for a long-lived call, which must be closed. Each denial is counted and logged as this limit. */
+    public MemoryBudgets.Reservation reserve(Budget budget, Limit limit) {
+        var limits = processor.limits();
+        Object address = Objects.requireNonNullElse(caller.origin().address(), "");
+        return memory(budget).reserve(deniedBytes -> limits.onExceeded(limit, address));
+    }
+
+    ResponseBody body(Message response) {
+        return new MessageBody(response, memory(Budget.REPLIES).reserve());
+    }
+
+    /** If the transport has found the user, the token is not validated again for this. */
+    private MemoryBudgets clientMemory() {
+        var view = Objects.requireNonNullElse(caller.origin().memory(), processor.memory());
+        var owner = view.client() instanceof Client known && known.kind() == Client.Kind.USER ? known : client();
+        return view.forClient(owner, policy.priority().isPrivileged());
     }
 
     /**
-     * Declares that the call may wait indefinitely, and has reserved its memory with {@link #reserve}. From now on it fails if
-     * its client goes away, or for the same reasons as an endless stream; {@code onFailure} then runs.
+     * An admitted request is charged to the share in which the transport has found room, even if its client turns out to be another.
+     * Otherwise that share would never fill up, and would admit requests without limit.
      */
-    public void markBlocking(Runnable onFailure) {
-        root.blocking = true;
-        requestMemory.close();
-        outcome.whenComplete((response, failure) -> {
-            if (failure != null) onFailure.run();
-        });
+    private MemoryBudgets.Share requestShare() {
         var lifetime = caller.origin().lifetime();
-        if (lifetime != null) lifetime.cancelled().thenRun(() -> fail(new RpcException(GrpcStatus.CONTEXT_CANCELED)));
-        startTimers();
-        processor.failOnStop(this);
+        boolean admitted = lifetime != null && lifetime.admittedBytes().get() > 0;
+        return admitted ? caller.memory(Budget.CALLS, memory) : memory(Budget.CALLS);
     }
 
-    /** Fails the call at its deadline, and if the caller requires a leader and consecutive checks find none (spec W-29). */
-    void startTimers() {
-        var scheduler = processor.system.scheduler();
-        var executor = processor.system.executionContext();
-        if (caller.deadlineNanos() != 0) {
-            var remaining = Duration.ofNanos(Math.max(0, remainingNanos()));
-            onClose(scheduler.scheduleOnce(remaining, () -> fail(EtcdError.DEADLINE_EXCEEDED), executor)::cancel);
-        }
-        if (!caller.requireLeader()) return;
-        var withoutLeader = new AtomicInteger();
-        Runnable check = () -> {
-            if (member().status().hasLeader()) withoutLeader.set(0);
-            else if (withoutLeader.incrementAndGet() >= CHECKS_WITHOUT_LEADER) fail(EtcdError.NO_LEADER);
-        };
-        var interval = processor.settings().electionTimeout();
-        onClose(scheduler.scheduleWithFixedDelay(interval, interval, check, executor)::cancel);
+    private boolean tryReserve(Message request) {
+        int operations = request instanceof TxnRequest txn ? Txn.operations(txn) : 0;
+        long bytes = CALL_BYTES + request.getSerializedSize() + operations * OPERATION_BYTES;
+        if (requestMemory.tryResize(bytes)) return true;
+        var lifetime = caller.origin().lifetime();
+        if (lifetime == null || bytes > lifetime.admittedBytes().getAndSet(0))
+            return policy.priority() == Priority.STATUS;
+        requestMemory.resize(bytes);
+        return true;
+    }
+
+    // Scheduling.
+
+    /** Returns the executor for a step that reads the store. Tasks run in fair order, and are never dropped. */
+    public Executor executor(Work work) {
+        return processor.scheduler().executor(this, work);
+    }
+
+    @Override
+    public Flow flow() {
+        return new Flow(root.policy.priority(), client(), caller.connection());
+    }
+
+    @Override
+    public long remainingNanos() {
+        return caller.deadlineNanos() == 0
+                ? Long.MAX_VALUE
+                : caller.deadlineNanos() - state().clock().clientNanoTime();
+    }
+
+    /** A nested command is never abandoned, because it may undo an earlier one. */
+    @Override
+    public boolean isAbandoned() {
+        if (isNested() && operation instanceof Command) return false;
+        var lifetime = caller.origin().lifetime();
+        return hasEnded() || (lifetime != null && lifetime.closed().isDone());
+    }
+
+    @Override
+    public void onDequeued(long waitedNanos) {
+        times.add(CallTimes.Phase.QUEUE, waitedNanos);
+        processor.metrics().recordQueued(root.policy.priority(), waitedNanos);
+    }
+
+    // The operation and its member.
+
+    /** Returns what the call does. For a streaming call, it is the operation of an empty request. */
+    public Operation operation() {
+        return operation;
+    }
+
+    /** Returns the policy of the operation. */
+    public Operation.Policy policy() {
+        return policy;
+    }
+
+    /** Returns the member that serves the call. */
+    public MemberApi member() {
+        return processor.member();
+    }
+
+    /** Returns the applied state. Do not keep it, because a snapshot replaces it. */
+    public State state() {
+        return member().state().current();
+    }
+
+    /** Returns the processor, for its settings and for what all calls share. */
+    public RequestProcessor processor() {
+        return processor;
+    }
+
+    /** Returns the observers of the client's call. */
+    public Observers observers() {
+        return observers;
+    }
+
+    /** Returns when the client's request arrived, on the member's clock. */
+    public long startNanos() {
+        return startNanos;
+    }
+
+    /** Returns where the time of the client's call has gone so far. */
+    public CallTimes times() {
+        return times;
+    }
+
+    /** Returns whether the call has waited for another client, as a lock does. */
+    public boolean isBlocking() {
+        return blocking;
+    }
+
+    boolean isNested() {
+        return root != this;
+    }
+
+    long term() {
+        return term;
+    }
+
+    long nanoTime() {
+        return state().clock().nanoTime();
+    }
+
+    private boolean isWrite() {
+        return policy.idempotence() != Operation.Idempotence.READ_ONLY;
     }
 
     /** Returns the error if the member is out of service for this call. An operator can still administer a full replica. */
-    @Nullable
-    EtcdError serviceError() {
-        if (policy.priority() == Operation.Priority.STATUS) return null;
+    private @Nullable EtcdError serviceError() {
+        if (policy.priority() == Priority.STATUS) return null;
         var error = member().serviceError();
-        return error == EtcdError.REPLICA_NO_SPACE && root.policy.priority() == Operation.Priority.ADMIN ? null : error;
-    }
-
-    void failIfOutOfService() {
-        var error = serviceError();
-        if (error != null) fail(error);
+        return error == EtcdError.REPLICA_NO_SPACE && root.policy.priority() == Priority.ADMIN ? null : error;
     }
 
     /** The request ID, if the client has sent one and this is its command, for which it counts. */
@@ -380,47 +753,24 @@ public final class Call implements Requester {
         return id;
     }
 
-    /** What all members must support. */
-    Feature feature() {
+    /** Returns what all members must support. */
+    private Feature feature() {
         boolean hasId = root == this
                 && caller.requestId() != null
                 && policy.idempotence() == Operation.Idempotence.DEDUPLICATED;
         return hasId && policy.feature() == Feature.ETCD ? Feature.EXTENSIONS : policy.feature();
     }
 
-    @Override
-    public long remainingNanos() {
-        return caller.deadlineNanos() == 0
-                ? Long.MAX_VALUE
-                : caller.deadlineNanos() - state().clock().clientNanoTime();
-    }
-
-    /** The commands of a procedure are never abandoned, because they may undo its earlier ones. */
-    @Override
-    public boolean isAbandoned() {
-        if (root != this && operation instanceof Command) return false;
-        var lifetime = caller.origin().lifetime();
-        return outcome.isDone() || (lifetime != null && lifetime.closed().isDone());
-    }
-
-    void fail(EtcdError error) {
-        fail(new RpcException(error));
-    }
-
-    /** Ends the client's call at once, unless it has ended. The operation may still be running. */
-    void fail(RpcException failure) {
-        outcome.completeExceptionally(failure);
-    }
-
-    ResponseBody body(Message response) {
-        return new MessageBody(response, memory(Budget.REPLIES).reserve());
-    }
-
-    /** Maps a failure to send the response. After a write, any other error would imply that it was not applied. */
-    Function<Throwable, RpcException> responseErrors() {
-        Function<Throwable, RpcException> logged = RpcException::of;
-        return policy.idempotence() == Operation.Idempotence.READ_ONLY
-                ? logged
-                : logged.andThen(cause -> new RpcException(EtcdError.RESPONSE_DROPPED));
+    /** Returns whether the cluster has decided its version, and some member is not known to support the feature. */
+    private boolean someMemberLacks(Feature feature) {
+        var member = member();
+        var members = member.state().members();
+        if (members.version() == null) return false;
+        return members.all().stream().anyMatch(each -> {
+            var version = each.getID() == member.memberId()
+                    ? member.state().serverVersion()
+                    : member.connections().versionOf(each.getID());
+            return version == null || !version.has(feature);
+        });
     }
 }

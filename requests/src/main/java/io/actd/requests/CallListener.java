@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public interface CallListener {
     /**
      * Returns the observer of a call, or null if this listener need not know how the call goes on. It is called once for every call,
-     * even one that fails at once, and after the caller's token has been verified.
+     * after the caller's token has been verified. For a call that fails earlier, it is called just before the end.
      */
     default @Nullable Observer onBegin(RpcMethod<?> method, Call call) {
         return null;
@@ -43,11 +43,16 @@ public interface CallListener {
         /**
          * Reports a request of a streaming call. The request of a unary call is {@code call.operation().request()}.
          *
-         * @return null to serve the request at once, or a stage for which it must wait
+         * @return null to serve the request at once, or a stage for which it must wait if this observer {@link #delaysRequests}
          * @throws RequestException to fail the stream
          */
         default @Nullable CompletionStage<?> onRequest(Message request) {
             return null;
+        }
+
+        /** Returns whether {@link #onRequest} may make a request wait. The stream then reads one request ahead. */
+        default boolean delaysRequests() {
+            return false;
         }
 
         /** Reports a response that is about to be sent. A unary call has one if it succeeds. */

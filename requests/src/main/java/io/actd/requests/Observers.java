@@ -5,51 +5,123 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The observers that the listeners have returned for one call, as a single observer. */
-final class Observers implements CallListener.Observer {
-    static final Observers NONE = new Observers(List.of());
+/** Reports one call of a client to the member's metrics, to its trace, and to the {@link CallListener}s. Thread-safe. */
+public final class Observers {
+    /** For the calls that the member makes itself. */
+    static final Observers NONE = new Observers(null, RequestMetrics.Rpc.NONE, null);
 
-    private final List<CallListener.Observer> all;
+    private static final Logger log = LoggerFactory.getLogger(Observers.class);
 
-    private Observers(List<CallListener.Observer> all) {
-        this.all = all;
+    private final @Nullable RpcMethod<?> method;
+    private final RequestMetrics.Rpc counters;
+    private final RequestMetrics.@Nullable Trace trace;
+    private final long startNanos;
+
+    /** Guarded by this. */
+    private boolean begun;
+
+    private volatile List<CallListener.Observer> all = List.of();
+
+    private Observers(
+            @Nullable RpcMethod<?> method, RequestMetrics.Rpc counters, RequestMetrics.@Nullable Trace trace) {
+        this.method = method;
+        this.counters = counters;
+        this.trace = trace;
+        this.startNanos = counters.recordStarted();
     }
 
-    static Observers begin(List<CallListener> listeners, RpcMethod<?> method, Call call) {
-        var all = new ArrayList<CallListener.Observer>(listeners.size());
-        for (var listener : listeners) {
-            var observer = listener.onBegin(method, call);
-            if (observer != null) all.add(observer);
+    /** Starts the metrics of a call. The listeners see it later, when its user is known. */
+    static Observers start(RequestProcessor processor, RpcMethod<?> method, Message request, Caller caller) {
+        var counters = processor.counters(method.descriptor());
+        boolean stream = method.descriptor().isServerStreaming();
+        processor.metrics().recordClientRequest(stream, caller.apiVersion());
+        if (!stream) counters.recordReceived(request.getSerializedSize());
+        return new Observers(method, counters, stream ? null : counters.trace(caller.traceParent()));
+    }
+
+    boolean isStream() {
+        return method != null && method.descriptor().isServerStreaming();
+    }
+
+    /** Fails the call if a listener rejects it. Otherwise returns a stage for which the call must wait, or null. */
+    @Nullable
+    CompletionStage<?> admit(Call call) {
+        if (method == null) return null;
+        begin(method, call);
+        CompletionStage<?> wait = null;
+        try {
+            for (var listener : call.processor().listeners())
+                if (!call.hasEnded()) wait = both(wait, listener.admit(method, call));
+            return wait;
+        } catch (RpcException rejected) {
+            call.fail(rejected);
+            return null;
         }
-        return new Observers(all);
     }
 
-    /** Returns a stage that waits for both. Null stands for a stage that is complete. */
-    static @Nullable CompletionStage<?> both(@Nullable CompletionStage<?> first, @Nullable CompletionStage<?> second) {
-        if (first == null) return second;
-        return second == null ? first : first.thenCompose(done -> second);
+    private synchronized void begin(RpcMethod<?> called, Call call) {
+        if (begun) return;
+        begun = true;
+        var listeners = call.processor().listeners();
+        var observers = new ArrayList<CallListener.Observer>(listeners.size());
+        for (var listener : listeners) {
+            var observer = listener.onBegin(called, call);
+            if (observer != null) observers.add(observer);
+        }
+        all = observers;
     }
 
-    @Override
-    public @Nullable CompletionStage<?> onRequest(Message request) {
+    boolean delaysRequests() {
+        return all.stream().anyMatch(CallListener.Observer::delaysRequests);
+    }
+
+    /** Reports a request of a stream. Returns a stage for which it must wait, or null. */
+    @Nullable
+    CompletionStage<?> onRequest(Message request) {
+        counters.recordReceived(request.getSerializedSize());
         CompletionStage<?> wait = null;
         for (var observer : all) wait = both(wait, observer.onRequest(request));
         return wait;
     }
 
-    @Override
-    public void onResponse(ResponseBody response) {
+    void onProposed(long requestId) {
+        if (trace != null) trace.onProposed(requestId);
+    }
+
+    void onResponse(ResponseBody response) {
+        counters.recordSent(response.sizeBytes());
         for (var observer : all) observer.onResponse(response);
     }
 
-    @Override
+    /** See {@link CallListener.Observer#onWatchCount}. */
     public void onWatchCount(int watches) {
         for (var observer : all) observer.onWatchCount(watches);
     }
 
-    @Override
-    public void onEnd(GrpcStatus status) {
-        for (var observer : all) observer.onEnd(status);
+    /** Never throws, because the client must get its response even if a listener has a bug. */
+    void end(Call call, GrpcStatus status, @Nullable ResponseBody unaryResponse) {
+        if (method == null) return;
+        try {
+            counters.recordHandled(status.code(), startNanos);
+            if (status.isRejection())
+                call.processor().metrics().recordRejection(call.policy().priority());
+            if (trace != null) trace.finish(status.code());
+            // A call that fails early has not been shown to the listeners yet.
+            if (unaryResponse == null) begin(method, call);
+            else onResponse(unaryResponse);
+            for (var observer : all) observer.onEnd(status);
+        } catch (RuntimeException | StackOverflowError e) {
+            log.error("failed to record the end of a call", e);
+        }
+    }
+
+    /** Returns a stage that waits for both. Null stands for a stage that is complete. */
+    private static @Nullable CompletionStage<?> both(
+            @Nullable CompletionStage<?> first, @Nullable CompletionStage<?> second) {
+        if (first == null) return second;
+        return second == null ? first : first.thenCompose(done -> second);
     }
 }

@@ -30,8 +30,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Admits valid and authorized commands to the log. Space and heap must be checked here, because applying an entry may not depend
- * on a member's disk or heap. Thread-safe.
+ * Proposes an authorized command to the Raft log, and completes its call when this member has applied it. Disk space and heap are
+ * checked here, because the result of applying an entry must not depend on a member's disk or heap. Thread-safe.
  */
 final class Proposer {
     private static final int AUTH_ATTEMPTS = 10;
@@ -43,7 +43,7 @@ final class Proposer {
     private final AtomicLong pendingAuthBytes = new AtomicLong();
 
     /** Completes when the alarm that is being raised is active. Guarded by this. */
-    private CompletableFuture<?> raisingAlarm = Stages.DONE;
+    private CompletableFuture<?> raisingAlarm = CompletableFuture.completedFuture(null);
 
     /** @param encoding builds the entries of retries, to keep that work off the applier */
     Proposer(MemberApi member, RequestLimits limits, Executor encoding) {
@@ -52,19 +52,23 @@ final class Proposer {
         this.encoding = encoding;
     }
 
-    CompletableFuture<ResponseBody> propose(Command command, Call call) {
-        boolean bulk = call.policy.priority() == Priority.BULK;
-        var estimate = bulk ? Cost.PAGE : command.cost(call.state());
+    /** Returns the permit of a command when the log has room for it. */
+    CompletableFuture<LogAdmission.Permit> awaitRoom(Command command, Call call) {
+        var estimate = call.policy().priority() == Priority.BULK ? Cost.PAGE : command.cost(call.state());
         long bytes = Math.max(command.request().getSerializedSize(), estimate.spaceBytes());
-        var log = call.processor().scheduler().log();
-        boolean isLong = estimate.work() != Work.LOOKUP;
-        return log.admit(call, bytes, isLong, permit -> {
-            var proposal = new Proposal(command, call, permit, 1);
-            if (!isLong) return proposal.admit();
-            return call.processor().schedule(call, Work.PAGE, () -> {
-                command.requireBoundedWork(call.state());
-                return proposal.admit();
-            });
+        return call.processor().scheduler().log().admit(call, bytes, estimate.work() != Work.LOOKUP);
+    }
+
+    /** A command that takes long to apply also takes long to check, so it is checked on a pool. */
+    void propose(Command command, Call call, LogAdmission.Permit permit) {
+        var proposal = new Proposal(command, call, permit, 1);
+        if (!permit.isLong()) {
+            proposal.checkSpace();
+            return;
+        }
+        call.runOn(Work.PAGE, () -> {
+            command.requireBoundedWork(call.state());
+            proposal.checkSpace();
         });
     }
 
@@ -105,7 +109,6 @@ final class Proposer {
         private final LogAdmission.Permit permit;
         private final int attempt;
         private final InternalRaftRequest entry;
-        private final CompletableFuture<ResponseBody> response = new CompletableFuture<>();
         private Cost cost = Cost.LOOKUP;
 
         /** The time that the applier spent on the command, even if it rejected it; -1 until then. */
@@ -151,11 +154,15 @@ final class Proposer {
          * Keeps what NOSPACE blocks out of the log, where it would use up the remaining space (spec MT-7). A lagging member does so
          * until it has applied the end of the alarm.
          */
-        CompletableFuture<ResponseBody> admit() {
-            if (isBlocked())
-                return entry.getClientRequestId().isEmpty()
-                        ? noSpace()
-                        : unlessRetry(() -> isBlocked() ? noSpace() : admit());
+        void checkSpace() {
+            if (isBlocked()) {
+                EtcdError.NO_SPACE.throwIf(entry.getClientRequestId().isEmpty());
+                unlessRetry(() -> {
+                    EtcdError.NO_SPACE.throwIf(isBlocked());
+                    checkSpace();
+                });
+                return;
+            }
             try {
                 cost = command.cost(call.state());
             } catch (RequestException e) {
@@ -164,11 +171,16 @@ final class Proposer {
                 if (entry.getClientRequestId().isEmpty() || e.error() == EtcdError.FUTURE_REVISION) throw e;
             }
             EtcdError.AUTH_STORE_FULL.throwIf(cost.budget() == Budget.AUTH && exceedsHeap(cost));
-            return fits() ? submit() : unlessRetry(() -> fits() ? submit() : rejectForSpace());
+            if (fits()) submit();
+            else
+                unlessRetry(() -> {
+                    if (fits()) submit();
+                    else rejectForSpace();
+                });
         }
 
         private boolean isBlocked() {
-            return member.state().alarms().check(call.policy.blockedBy()) == EtcdError.NO_SPACE;
+            return member.state().alarms().check(call.policy().blockedBy()) == EtcdError.NO_SPACE;
         }
 
         private boolean fits() {
@@ -176,12 +188,14 @@ final class Proposer {
         }
 
         /** A retry of an applied command needs nothing. Catches up first, so that no rejection is based on a stale state. */
-        private CompletableFuture<ResponseBody> unlessRetry(Supplier<CompletableFuture<ResponseBody>> reject) {
-
-            return Stages.after(call.awaitReadIndex(Operation.Consistency.REPLICATED), () -> {
-                if (!member.state().requests().hasResult(entry)) return reject.get();
-                cost = Cost.LOOKUP;
-                return submit();
+        private void unlessRetry(Runnable reject) {
+            call.awaitReadIndex(Operation.Consistency.REPLICATED, () -> {
+                if (member.state().requests().hasResult(entry)) {
+                    cost = Cost.LOOKUP;
+                    submit();
+                } else {
+                    reject.run();
+                }
             });
         }
 
@@ -190,41 +204,34 @@ final class Proposer {
          * tenant never does: it may fail while there is ample space for others. Nor does a replica. Any other client that sees
          * the error also finds the alarm (spec MT-6).
          */
-        private CompletableFuture<ResponseBody> rejectForSpace() {
+        private void rejectForSpace() {
             permit.release(false, 0);
-            return call.processor().schedule(call, Work.PAGE, () -> {
-                RequestException.throwIfError(member.state().alarms().check(call.policy.blockedBy()));
-                var caller = call.processor()
-                        .authenticator
-                        .permissions(call.caller(), false, AuthChecks.Mode.FULL, call::onIdentified);
-                if (caller.auth().enabled()) command.authorize(caller, call.state());
+            call.runOn(Work.PAGE, () -> {
+                RequestException.throwIfError(
+                        member.state().alarms().check(call.policy().blockedBy()));
+                var caller = call.checkPermissions(AuthChecks.Mode.FULL);
                 boolean ofTenant = member.state().read(state -> {
                     var limited = QuotaTable.of(state).limit(state, entry);
                     command.evaluate(limited, caller);
                     return limited.commandQuota().isTenant();
                 });
-                var alarm = ofTenant || member.isReplica() || call.policy.priority() == Priority.BULK
-                        ? Stages.DONE
-                        : raiseAlarm(cost);
-                return Stages.after(alarm, this::noSpace);
+                EtcdError.NO_SPACE.throwIf(
+                        ofTenant || member.isReplica() || call.policy().priority() == Priority.BULK);
+                call.after(
+                        raiseAlarm(cost),
+                        raised -> call.completeExceptionally(new RequestException(EtcdError.NO_SPACE)));
             });
         }
 
-        private CompletableFuture<ResponseBody> noSpace() {
-            return CompletableFuture.failedFuture(new RequestException(EtcdError.NO_SPACE));
-        }
-
         /** All members propose at the same time, so each may use only its part of the free heap. */
-        private CompletableFuture<ResponseBody> submit() {
+        private void submit() {
             long before = pendingBytes(cost).getAndAdd(cost.heapBytes());
             int members = member.state().members().all().size();
-            var trace = call.root.trace;
-            if (trace != null) trace.onProposed(entry.getHeader().getID());
+            call.observers().onProposed(entry.getHeader().getID());
             if (cost.heapBytes() > 0 && before > 0 && (before + cost.heapBytes()) * members > freeHeapBytes(cost))
                 complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
-            else if (call.term == 0) member.propose(CommandPayload.of(entry), this);
-            else member.proposeInTerm(call.term, CommandPayload.of(entry), this);
-            return response;
+            else if (call.term() == 0) member.propose(CommandPayload.of(entry), this);
+            else member.proposeInTerm(call.term(), CommandPayload.of(entry), this);
         }
 
         /**
@@ -235,12 +242,12 @@ final class Proposer {
         public void complete(Outcome outcome) {
             leaveLog();
             switch (outcome) {
-                case Outcome.Success(var message) -> response.complete(call.body(message));
+                case Outcome.Success(var message) -> call.complete(call.body(message));
                 case Outcome.Failure(var error, var detail) -> {
                     if (error == EtcdError.AUTH_OLD_REVISION
                             && attempt < AUTH_ATTEMPTS
                             && !entry.getHeader().getUsername().isEmpty()) retry();
-                    else response.completeExceptionally(new RequestException(error, detail));
+                    else call.completeExceptionally(new RequestException(error, detail));
                 }
             }
         }
@@ -259,13 +266,11 @@ final class Proposer {
         }
 
         private void retry() {
-            Stages.on(encoding, () -> {
-                        var again = new Proposal(asSent, call, permit, attempt + 1);
-                        again.cost = cost;
-                        return again.submit();
-                    })
-                    .handle((body, failure) ->
-                            failure == null ? response.complete(body) : response.completeExceptionally(failure));
+            encoding.execute(() -> call.run(() -> {
+                var again = new Proposal(asSent, call, permit, attempt + 1);
+                again.cost = cost;
+                again.submit();
+            }));
         }
 
         /** Opens the response on the applier's thread, before a compaction can follow, and reads the store on another one. */
@@ -274,7 +279,7 @@ final class Proposer {
             leaveLog();
             var cached = deferred.readIfCached();
             if (cached != null && !ReplyMemory.isNeeded(call, cached.getSerializedSize()))
-                return () -> response.complete(call.body(cached));
+                return () -> call.complete(call.body(cached));
             var work = Work.of(deferred);
             var memory = new ReplyMemory(call);
             Supplier<CompletableFuture<ResponseBody>> read;
@@ -286,11 +291,12 @@ final class Proposer {
                 var reader = deferred.open(memory.reservation());
                 read = () -> memory.stream(reader, work);
             }
-            return () -> Stages.on(call.executor(work), read)
-                    .handle((body, failure) -> failure == null
-                            ? response.complete(body)
-                            : response.completeExceptionally(
-                                    call.responseErrors().apply(failure)));
+            return () -> CompletableFuture.supplyAsync(read, call.executor(work))
+                    .thenCompose(body -> body)
+                    .whenComplete((body, failure) -> {
+                        if (failure == null) call.complete(body);
+                        else call.completeExceptionally(call.responseErrors().apply(failure));
+                    });
         }
     }
 }

@@ -15,95 +15,117 @@ import io.actd.statemachine.range.DeferredResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
+import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
-/** Executes authorized queries. Only a few cached records are read on the caller's thread, which may be an event loop. */
-final class QueryRunner {
-    private QueryRunner() {}
-
-    static CompletableFuture<ResponseBody> run(Query query, Call call) {
-        if (!(query instanceof Query.WithWorkingMemory)) return run(query, call, null);
-        var memory = new ReplyMemory(call);
-        return memory.run(query.cost(call.state()).work(), () -> run(query, call, memory))
-                .thenCompose(Function.identity());
+/**
+ * Executes an authorized query, and completes its call. A query finds its keys in the index first. If their records are few and cached,
+ * it reads them on the same thread, which may be an event loop. Otherwise it reads them on a pool.
+ */
+record QueryRunner(Query query, Call call) {
+    static void run(Query query, Call call) {
+        new QueryRunner(query, call).start();
     }
 
-    /** @param awaited the working memory, or that for which an earlier attempt has waited */
-    private static CompletableFuture<ResponseBody> run(Query query, Call call, @Nullable ReplyMemory awaited) {
+    private void start() {
+        if (query instanceof Query.WithWorkingMemory) {
+            var memory = new ReplyMemory(call);
+            runWith(memory, () -> evaluate(memory));
+        } else {
+            evaluate(null);
+        }
+    }
+
+    /** Runs a step, and repeats it on a pool when it gets the memory that it has lacked. */
+    private void runWith(ReplyMemory memory, Runnable step) {
+        var work = query.cost(call.state()).work();
+        var ran = memory.run(work == Work.LOOKUP ? Work.READ : work, () -> {
+            step.run();
+            return Done.getInstance();
+        });
+        call.after(ran, done -> {});
+    }
+
+    /** @param memory the working memory, or the memory for which an earlier attempt has waited; null if there is neither */
+    private void evaluate(@Nullable ReplyMemory memory) {
         long startNanos = call.nanoTime();
         var permissions = call.permissions();
         Operation.Result result;
         try {
-            result = call.member().state().read(state -> evaluate(query, state, permissions, awaited)
+            result = call.member().state().read(state -> read(state, permissions, memory)
                     .readIfCached());
         } catch (RequestException e) {
-            record(call, false, startNanos);
+            record(false, startNanos);
             throw e;
         }
-        if (call.permissions() != permissions) return run(query, call, awaited); // spec A-24
         var stored = result.deferred();
-        if (stored != null) {
-            if (awaited != null) awaited.reservation().close();
-            var work = Work.of(stored);
-            return call.processor().schedule(call, work, () -> read(stored, work, query, call));
+        if (call.permissions() != permissions) {
+            evaluate(memory); // A user or a role has changed during the read (spec A-24).
+        } else if (stored != null) {
+            if (memory != null) memory.reservation().close();
+            call.runOn(Work.of(stored), () -> readRecords(stored));
+        } else {
+            record(true, startNanos);
+            respond(result.response(), memory);
         }
-        record(call, true, startNanos);
-        var response = result.response();
-        if (awaited != null) return inMemory(response, awaited);
-        return ReplyMemory.isNeeded(call, response.getSerializedSize())
-                ? reserve(response, query, call)
-                : CompletableFuture.completedFuture(call.body(response));
     }
 
-    private static Operation.Result evaluate(
-            Query query, State state, Permissions caller, @Nullable ReplyMemory memory) {
+    private Operation.Result read(State state, Permissions caller, @Nullable ReplyMemory memory) {
         return memory != null && query instanceof Query.WithWorkingMemory large
                 ? large.read(state, caller, memory.reservation())
                 : query.read(state, caller);
     }
 
-    private static CompletableFuture<ResponseBody> inMemory(Message response, ReplyMemory memory) {
-        return CompletableFuture.completedFuture(memory.read(response.getSerializedSize(), () -> response));
+    private void respond(Message response, @Nullable ReplyMemory memory) {
+        if (memory != null) call.complete(memory.read(response.getSerializedSize(), () -> response));
+        else if (ReplyMemory.isNeeded(call, response.getSerializedSize())) reserveAndRespond(response);
+        else call.complete(call.body(response));
     }
 
-    /** A response that finds no memory is dropped, and computed again when there is some. */
-    private static CompletableFuture<ResponseBody> reserve(Message computed, Query query, Call call) {
+    /** If there is no memory for the response, it is dropped, and the query is evaluated again when there is some. */
+    private void reserveAndRespond(Message response) {
         var memory = new ReplyMemory(call);
-        var first = new AtomicReference<@Nullable Message>(computed);
-        var work = query.cost(call.state()).work();
-        return memory.run(work == Work.LOOKUP ? Work.READ : work, () -> {
-                    var known = first.getAndSet(null);
-                    return known != null ? inMemory(known, memory) : run(query, call, memory);
-                })
-                .thenCompose(Function.identity());
-    }
-
-    private static CompletableFuture<ResponseBody> read(DeferredResponse stored, Work work, Query query, Call call) {
-        long startNanos = call.nanoTime();
-        var memory = new ReplyMemory(call);
-        CompletableFuture<ResponseBody> body;
-        try {
-            body = stored.isSmall()
-                    ? memory.run(work, () -> memory.read(stored.estimatedBytes(), stored::readAll))
-                    : memory.stream(stored.open(memory.reservation()), work);
-        } catch (ReadCompactedException | BackendClosedException e) {
-            body = CompletableFuture.failedFuture(e);
-        }
-        if (!body.isCompletedExceptionally()) record(call, true, startNanos);
-        return body.exceptionallyCompose(failure -> {
-            var cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            boolean whileQueued = (cause instanceof ReadCompactedException || cause instanceof BackendClosedException)
-                    && stored.isOutdated(call.state().store());
-            return whileQueued ? run(query, call) : CompletableFuture.failedFuture(failure);
+        var first = new AtomicReference<@Nullable Message>(response);
+        runWith(memory, () -> {
+            var known = first.getAndSet(null);
+            if (known != null) respond(known, memory);
+            else evaluate(memory);
         });
     }
 
+    /** Reads a small response from the store, or prepares to stream a large one. Blocking I/O. */
+    private void readRecords(DeferredResponse stored) {
+        long startNanos = call.nanoTime();
+        var work = Work.of(stored);
+        var memory = new ReplyMemory(call);
+        CompletableFuture<ResponseBody> read;
+        try {
+            read = stored.isSmall()
+                    ? memory.run(work, () -> memory.read(stored.estimatedBytes(), stored::readAll))
+                    : memory.stream(stored.open(memory.reservation()), work);
+        } catch (ReadCompactedException | BackendClosedException e) {
+            read = CompletableFuture.failedFuture(e);
+        }
+        if (!read.isCompletedExceptionally()) record(true, startNanos);
+        read.whenComplete((body, failure) -> call.run(() -> {
+            if (failure == null) call.complete(body);
+            else if (isOutdated(stored, failure)) start();
+            else call.completeExceptionally(failure);
+        }));
+    }
+
+    /** Returns whether a compaction or a snapshot has removed the records while the call was waiting for its turn. */
+    private boolean isOutdated(DeferredResponse stored, Throwable failure) {
+        var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return (cause instanceof ReadCompactedException || cause instanceof BackendClosedException)
+                && stored.isOutdated(call.state().store());
+    }
+
     /** Sending a large response is not timed, because that depends on the client. */
-    private static void record(Call call, boolean success, long startNanos) {
+    private void record(boolean success, long startNanos) {
         long nanos = call.nanoTime() - startNanos;
         call.times().add(CallTimes.Phase.READ, nanos);
-        if (call.operation instanceof Range || call.operation instanceof ReadOnlyTxn)
+        if (query instanceof Range || query instanceof ReadOnlyTxn)
             call.processor().metrics().recordRange(success, nanos);
     }
 }

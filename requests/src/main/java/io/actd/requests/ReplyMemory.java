@@ -54,7 +54,7 @@ public final class ReplyMemory {
                     .scheduler()
                     .replies()
                     .await(call, call.memory(Budget.REPLIES), () -> reservation.tryResize(wanted))
-                    .thenCompose(reserved -> Stages.on(call.executor(work), () -> run(work, step)));
+                    .thenComposeAsync(reserved -> run(work, step), call.executor(work));
         }
     }
 
@@ -63,7 +63,7 @@ public final class ReplyMemory {
      * not hold one of its size for each pending call.
      */
     static boolean isNeeded(Call call, long bytes) {
-        if (bytes <= CALL_BYTES || call.root != call) return false;
+        if (bytes <= CALL_BYTES || call.isNested()) return false;
         var member = call.member().memory();
         var connections = member.of(Budget.CONNECTIONS);
         long pendingCalls = member.of(Budget.CALLS).usedBytes() / CALL_BYTES;

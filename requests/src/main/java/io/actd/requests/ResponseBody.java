@@ -2,6 +2,7 @@ package io.actd.requests;
 
 import com.google.protobuf.Message;
 import io.actd.persistence.mvcc.Encoding;
+import io.actd.protocol.EtcdError;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -68,6 +69,13 @@ public interface ResponseBody {
 
     /** Returns the whole response, for a caller that can afford its {@link #sizeBytes}. Blocking I/O if it is streamed. */
     Message readAll();
+
+    /** Closes the body and returns its message, or fails with {@code too many requests} if it is streamed. */
+    default <R extends Message> R toSmall(Class<R> type) {
+        close();
+        EtcdError.TOO_MANY_REQUESTS.throwIf(isStreamed());
+        return type.cast(message());
+    }
 
     /** Accounts for an encoding of this size in place of the message, or fails with {@code too many requests}. */
     default void resize(int encodedBytes) {}

@@ -7,6 +7,6 @@ public record Shared<T>(Function<RequestProcessor, T> factory) {
     /** Returns the instance of the member that serves the call. */
     @SuppressWarnings("unchecked") // each key maps to the result of its own factory
     public T get(Call call) {
-        return (T) call.processor().shared.computeIfAbsent(this, absent -> factory.apply(call.processor()));
+        return (T) call.processor().shared(this);
     }
 }

@@ -1,7 +1,6 @@
 package io.actd.requests;
 
 import io.actd.protocol.EtcdError;
-import java.util.function.Consumer;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
@@ -17,11 +16,9 @@ final class StreamLifecycle extends GraphStage<FlowShape<ResponseBody, ResponseB
     private final Outlet<ResponseBody> out = Outlet.create("StreamLifecycle.out");
     private final FlowShape<ResponseBody, ResponseBody> shape = FlowShape.of(in, out);
     private final Call call;
-    private final Consumer<ResponseBody> onResponse;
 
-    StreamLifecycle(Call call, Consumer<ResponseBody> onResponse) {
+    StreamLifecycle(Call call) {
         this.call = call;
-        this.onResponse = onResponse;
     }
 
     @Override
@@ -46,7 +43,7 @@ final class StreamLifecycle extends GraphStage<FlowShape<ResponseBody, ResponseB
                         onUpstreamFailure(new RpcException(EtcdError.STORE_CORRUPT));
                         return;
                     }
-                    onResponse.accept(response);
+                    call.observers().onResponse(response);
                     push(out, response);
                 }
 
@@ -57,7 +54,7 @@ final class StreamLifecycle extends GraphStage<FlowShape<ResponseBody, ResponseB
 
                 @Override
                 public void onUpstreamFinish() {
-                    call.outcome.complete(null);
+                    call.endStream();
                     completeStage();
                 }
 
@@ -75,12 +72,10 @@ final class StreamLifecycle extends GraphStage<FlowShape<ResponseBody, ResponseB
         @Override
         public void preStart() {
             AsyncCallback<Throwable> fail = createAsyncCallback(this::failStage);
-            call.outcome.handle((none, failure) -> {
-                if (failure != null) fail.invoke(failure);
-                return null;
-            });
-            call.startTimers();
-            if (!(call.operation instanceof StreamOperation stream) || stream.isEndless())
+            call.onFailure(fail::invoke);
+            call.failAtDeadline();
+            call.failWithoutLeader();
+            if (!(call.operation() instanceof StreamOperation stream) || stream.isEndless())
                 call.processor().failOnStop(call);
         }
 

@@ -61,9 +61,15 @@ public final class AuditLog implements CallListener {
                 : begin(method, call.operation(), call);
     }
 
-    /** Makes calls wait while the sink is full. */
+    /** A stream waits later, with each of its requests. */
     @Override
     public @Nullable CompletionStage<?> admit(RpcMethod<?> method, Call call) {
+        return method.descriptor().isServerStreaming() ? null : awaitCapacity();
+    }
+
+    /** Returns a stage for which a request must wait while the sink is full, or null. */
+    @Nullable
+    CompletionStage<?> awaitCapacity() {
         var capacity = config.sink().awaitCapacity();
         return capacity.isDone() ? null : capacity;
     }

@@ -46,7 +46,12 @@ final class AuditedStream implements CallListener.Observer {
             pending.add(new PendingRequest(entry, request.getSerializedSize()));
             EtcdError.TOO_MANY_REQUESTS.throwIf(!resize(request.getSerializedSize()));
         }
-        return log.admit(method, call);
+        return log.awaitCapacity();
+    }
+
+    @Override
+    public boolean delaysRequests() {
+        return true;
     }
 
     @Override

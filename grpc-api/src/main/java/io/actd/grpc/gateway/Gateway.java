@@ -4,7 +4,6 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.Message;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
-import io.actd.protocol.EtcdError;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.MessagePart;
@@ -24,7 +23,6 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
-import scala.jdk.javaapi.DurationConverters;
 
 /** The JSON gateway: decodes requests, passes them to the {@link io.actd.requests.RequestProcessor}, and encodes the responses. */
 public final class Gateway {
@@ -95,10 +93,8 @@ public final class Gateway {
             RpcMethod<Q> method, HttpRequest request, JsonHeaders headers) {
         var caller = headers.caller();
         return bodies.readFully(request, caller)
-                .thenCompose(json -> withDeadline(
-                        processor.serve(
-                                method, bodies.message(json, method.parser()), caller, body -> encode(body, headers)),
-                        caller))
+                .thenCompose(json -> processor.serveUntilDeadline(
+                        method, bodies.message(json, method.parser()), caller, body -> encode(body, headers)))
                 .exceptionally(
                         failure -> JsonResponses.failed(RpcException.of(failure).status(), headers.trailers()));
     }
@@ -110,16 +106,6 @@ public final class Gateway {
         boolean trailers = headers.trailers() && json.length <= ResponseBody.CHUNK_BYTES;
         if (trailers) body.close();
         return Exchanges.owning(body, JsonResponses.ok(json, trailers));
-    }
-
-    /** Unlike a gRPC client, an HTTP client does not enforce the deadline that it sends. */
-    private CompletionStage<HttpResponse> withDeadline(CompletableFuture<HttpResponse> response, Caller caller) {
-        if (caller.deadlineNanos() == 0 || response.isDone()) return response;
-        var remaining = Duration.ofNanos(Math.max(0, caller.deadlineNanos() - System.nanoTime()));
-        var timer = materializer.scheduleOnce(
-                DurationConverters.toScala(remaining),
-                () -> response.completeExceptionally(new RpcException(EtcdError.DEADLINE_EXCEEDED)));
-        return response.whenComplete((sent, failure) -> timer.cancel());
     }
 
     /** A WebSocket serves only streams: the response to a unary call would come after its client has gone. */

@@ -7,7 +7,6 @@ import io.actd.statemachine.operation.Operation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 
 /**
  * Admits the commands of clients to the Raft log. Small, large and long commands each have their own share of it. The member's own commands,
@@ -38,19 +37,18 @@ public final class LogAdmission {
     }
 
     /**
-     * Runs {@code propose} when it is the command's turn: at once if the log has room. Its permit is released when the returned future
-     * completes, at the latest. That fails with {@link OverloadException} if the turn does not come in time.
+     * Returns a permit when it is the command's turn, which is at once if the log has room. The caller must release it. The future
+     * fails with {@link OverloadException} if the turn does not come in time.
      *
      * @param bytes the size of the command
      * @param isLong whether applying it takes more time than its size suggests
      */
-    public <T> CompletableFuture<T> admit(
-            Requester requester, long bytes, boolean isLong, Function<Permit, CompletableFuture<T>> propose) {
+    public CompletableFuture<Permit> admit(Requester requester, long bytes, boolean isLong) {
         long cost = LogWindow.COMMAND_COST + bytes;
         var share = isLong ? bulk : cost > LARGE_COST ? large : small;
-        if (share.tryAcquire(cost)) return new Permit(requester, share, cost).run(propose);
+        if (share.tryAcquire(cost)) return CompletableFuture.completedFuture(new Permit(requester, share, cost));
         return share.acquire(requester, requester.flow(), cost, cost, true)
-                .thenCompose(turn -> new Permit(requester, share, cost).run(propose));
+                .thenApply(turn -> new Permit(requester, share, cost));
     }
 
     int waiting(Operation.Priority priority) {
@@ -73,15 +71,9 @@ public final class LogAdmission {
             this.cost = cost;
         }
 
-        private <T> CompletableFuture<T> run(Function<Permit, CompletableFuture<T>> propose) {
-            CompletableFuture<T> response;
-            try {
-                response = propose.apply(this);
-            } catch (RuntimeException | StackOverflowError e) {
-                response = CompletableFuture.failedFuture(e);
-            }
-            response.handle((value, failure) -> release(false, 0));
-            return response;
+        /** Returns whether the command takes long to apply. */
+        public boolean isLong() {
+            return share == bulk;
         }
 
         /**

@@ -9,7 +9,6 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.statemachine.operation.Operation.Priority;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class LogAdmissionTest {
@@ -21,10 +20,7 @@ class LogAdmissionTest {
         try (var member = new SingleMemberLog()) {
             var log = new LogAdmission(member, Runnable::run, clock);
             for (int i = 0; i < 2; i++) {
-                var unused = log.admit(requester, 0, true, permit -> {
-                    permits.add(permit);
-                    return new CompletableFuture<Void>();
-                });
+                var unused = log.admit(requester, 0, true).thenAccept(permits::add);
                 member.run(InternalRaftRequest.newBuilder()
                         .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k"))));
             }
