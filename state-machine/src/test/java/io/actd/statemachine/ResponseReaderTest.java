@@ -22,7 +22,6 @@ import io.actd.statemachine.kv.Range;
 import io.actd.statemachine.kv.ReadOnlyTxn;
 import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.range.RangePages;
-import io.actd.statemachine.range.RangeScan;
 import io.actd.statemachine.range.ResponseReader;
 import io.actd.statemachine.testkit.Operations;
 import java.util.function.Supplier;
@@ -74,7 +73,7 @@ class ResponseReaderTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void anyRange_isTheSameWithoutAStoreAndAsAStream(long seed) {
+    void anyRange_isTheSameAsAStream(long seed) {
         var commands = new RandomCommands(seed);
         try (var machine = new StateMachineFixture()) {
             var store = machine.state().store();
@@ -85,13 +84,6 @@ class ResponseReaderTest {
                         .setKey(request.getKey())
                         .setRangeEnd(request.getRangeEnd())
                         .setRevision(request.getRevision());
-                var all = machine.range(plain);
-                assertEquals(
-                        machine.range(request.toBuilder()),
-                        RangeScan.evaluate(request, all.getKvsList())
-                                .setHeader(all.getHeader())
-                                .build());
-
                 plain.setLimit(request.getLimit())
                         .setSortTarget(request.getSortTarget())
                         .setKeysOnly(request.getKeysOnly())
@@ -119,7 +111,7 @@ class ResponseReaderTest {
                 } catch (RequestException e) {
                     long revision = plain.getRevision() > 0
                             ? plain.getRevision()
-                            : all.getHeader().getRevision();
+                            : expected.getHeader().getRevision();
                     assertEquals(store.checkRevision(revision), e.error());
                 }
             }

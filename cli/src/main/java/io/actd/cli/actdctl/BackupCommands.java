@@ -32,6 +32,7 @@ final class BackupCommands extends CommandGroup {
                 "Saves a snapshot, then records every change until interrupted: run LOCATION.",
                 "",
                 "LOCATION is a directory, or s3://BUCKET/PREFIX with the AWS SDK's usual credentials, region and endpoint.",
+                "Of etcd, which does not serve its log, it saves only snapshots.",
                 "Resumes where it stopped when restarted. Requires the user root if authentication is enabled."
             },
             footer = {

@@ -2,6 +2,7 @@ package io.actd.cli.actdctl;
 
 import io.actd.cli.backup.BackupDirectory;
 import io.actd.cli.backup.RetentionPolicy;
+import io.actd.cli.backup.SavedSnapshot;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ interface BackupDestination extends Closeable {
 
     default void onChangeFile(Path finished) throws IOException {}
 
-    void onSnapshot(Path finished) throws IOException;
+    void onSnapshot(SavedSnapshot snapshot) throws IOException;
 
     /**
      * Whether there is room for more changes.
@@ -71,7 +72,8 @@ interface BackupDestination extends Closeable {
         }
 
         @Override
-        public void onSnapshot(Path finished) throws IOException {
+        public void onSnapshot(SavedSnapshot snapshot) throws IOException {
+            metrics.recordProgress(snapshot.time());
             if (retention != null) directory.delete(retention.expiredFiles(directory.series(), Instant.now()));
         }
 

@@ -17,8 +17,8 @@ final class BackupMetrics {
     private volatile long progressSeconds;
 
     /** The destination has the changes that arrived until this time, or the server's confirmation that there are none. */
-    void recordProgress(Instant time) {
-        progressSeconds = time.getEpochSecond();
+    synchronized void recordProgress(Instant time) {
+        progressSeconds = Math.max(progressSeconds, time.getEpochSecond());
     }
 
     /** The age of the newest state that the destination has; -1 if nothing was saved yet. */
@@ -55,7 +55,7 @@ final class BackupMetrics {
         var text = metric(
                         "actd_backup_last_progress_timestamp_seconds",
                         "gauge",
-                        "Unix time of the last saved watch response.",
+                        "Unix time of the newest state that the backup has.",
                         progressSeconds)
                 + metric(
                         "actd_backup_snapshot_failures_total",

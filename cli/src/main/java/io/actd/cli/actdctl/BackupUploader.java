@@ -2,6 +2,7 @@ package io.actd.cli.actdctl;
 
 import io.actd.cli.backup.BackupDirectory;
 import io.actd.cli.backup.RetentionPolicy;
+import io.actd.cli.backup.SavedSnapshot;
 import io.actd.cli.backup.Spool;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandRunner;
@@ -88,7 +89,7 @@ final class BackupUploader implements BackupDestination {
     public void start() throws IOException {
         for (var series : directory().series()) {
             for (var file : series.changes()) onChangeFile(file.path());
-            for (var snapshot : series.snapshots()) onSnapshot(snapshot.path());
+            for (var snapshot : series.snapshots()) onSnapshot(snapshot);
         }
     }
 
@@ -110,13 +111,15 @@ final class BackupUploader implements BackupDestination {
     }
 
     @Override
-    public void onSnapshot(Path file) {
+    public void onSnapshot(SavedSnapshot snapshot) {
+        var file = snapshot.path();
         var earlierChanges = changes.last;
         snapshots.add(file, () -> {
             if (Files.size(file) == 0) return; // uploaded by an earlier run
             earlierChanges.get();
             snapshots.upload(file);
             Files.write(file, new byte[0]);
+            metrics.recordProgress(snapshot.time());
             log.accept("uploaded the snapshot " + file.getFileName() + " to " + spool);
             try {
                 if (retention != null) spool.deleteExpired(retention);

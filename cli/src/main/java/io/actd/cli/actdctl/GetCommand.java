@@ -1,6 +1,6 @@
 package io.actd.cli.actdctl;
 
-import io.actd.cli.actdutl.BackupRangeReader;
+import io.actd.cli.actdutl.BackupState;
 import io.actd.cli.backup.Backup;
 import io.actd.cli.backup.RestorePoint;
 import io.actd.cli.common.CommandException;
@@ -12,6 +12,8 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeRequest.SortOrder;
 import io.actd.protocol.api.RangeRequest.SortTarget;
 import io.actd.protocol.api.RangeResponse;
+import io.actd.statemachine.kv.Range;
+import io.actd.statemachine.range.DeferredResponse;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
@@ -183,7 +185,10 @@ final class GetCommand extends ClientCommand {
                 ? PointInTime.parse("--at", at)
                 : revision > 0 ? new PointInTime.Revision(revision) : null;
         try (var files = Backup.open(location, ClientCommand::printError)) {
-            return BackupRangeReader.read(RestorePoint.of(files, time, series), request);
+            return BackupState.read(
+                    RestorePoint.of(files, time, series),
+                    state -> (RangeResponse) DeferredResponse.ofRange(state.store(), request, state::header)
+                            .readAll());
         } catch (IOException e) {
             throw CommandException.error(CommandRunner.reason(e));
         }

@@ -129,7 +129,7 @@ final class HistoryCommand extends ClientCommand {
         try (var stream = client().stream(WatchGrpc.getWatchMethod())) {
             stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build(), false);
             while (timeout.isZero() || System.nanoTime() - started < timeout.toNanos()) {
-                var response = BackupRecorder.next(stream, PROGRESS_INTERVAL_NANOS);
+                var response = stream.poll(PROGRESS_INTERVAL_NANOS);
                 if (response == null) {
                     stream.send(progress, false);
                 } else if (response.getCanceled()) {

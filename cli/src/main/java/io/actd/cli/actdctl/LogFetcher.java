@@ -6,36 +6,39 @@ import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.ReadLogResponse;
 import io.actd.statemachine.snapshot.AppliedLog;
-import java.io.IOException;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches a cluster's log entries for one series of a backup, without gaps, from any member. Not thread-safe. */
 final class LogFetcher {
-    /** Lets entries accumulate, so that a busy member does not serve a call for each. */
-    private static final long MIN_INTERVAL_NANOS = 20_000_000;
-
     private ReadLogResponse last;
-    private long coveredRevision;
-    private long dueNanos = System.nanoTime();
+    private ReadLogResponse.@Nullable Entry lastEntry;
+    private long revision;
 
-    /** Continues after this page. */
-    LogFetcher(ReadLogResponse last) {
+    /**
+     * Continues after a page.
+     *
+     * @param lastEntry the entry with which the saved log ends, if it is known
+     * @param revision a revision that the saved log includes
+     */
+    LogFetcher(ReadLogResponse last, ReadLogResponse.@Nullable Entry lastEntry, long revision) {
         this.last = last;
+        this.lastEntry = lastEntry;
+        this.revision = revision;
     }
 
     /** Starts at the end of the server's log. Returns null if the server does not serve its log, like etcd. */
     static @Nullable LogFetcher atEnd(RpcClient client) {
         try {
-            return new LogFetcher(readEnd(client));
+            var end = read(client, ReadLogRequest.newBuilder());
+            return new LogFetcher(end, null, end.getAppliedRevision());
         } catch (RpcException e) {
             if (e.code() == RpcException.UNIMPLEMENTED) return null;
             throw e;
         }
     }
 
-    private static ReadLogResponse readEnd(RpcClient client) {
-        return client.call(ExtensionGrpc.getReadLogMethod(), ReadLogRequest.getDefaultInstance());
+    private static ReadLogResponse read(RpcClient client, ReadLogRequest.Builder request) {
+        return client.call(ExtensionGrpc.getReadLogMethod(), request.build());
     }
 
     /** Returns an empty page that ends where the next one begins. */
@@ -46,31 +49,31 @@ final class LogFetcher {
                 .build();
     }
 
-    /** Fetches the entry that wrote this revision, unless it has it. It ends even if writes arrive faster than pages. */
-    void fetchThrough(long revision, RpcClient client, BackupMetrics progress, BackupJobs.RecordSink records)
-            throws IOException, HistoryGapException {
-        while (revision > Math.max(last.getAppliedRevision(), coveredRevision)) {
-            fetch(client, progress, records);
-            var end = last.getAppliedRevision() > 0 ? last : readEnd(client);
-            while (AppliedLog.lastIndex(last) < AppliedLog.lastIndex(end)) fetch(client, progress, records);
-            coveredRevision = end.getAppliedRevision();
-        }
+    /** Returns the highest revision that the fetched entries are known to include. */
+    long revision() {
+        return revision;
     }
 
-    /** Fetches one page, and returns whether it had entries, in which case it was appended. */
-    boolean fetch(RpcClient client, BackupMetrics progress, BackupJobs.RecordSink records)
-            throws IOException, HistoryGapException {
-        if (last.getAppliedRevision() > 0) LockSupport.parkNanos(dueNanos - System.nanoTime());
-        dueNanos = System.nanoTime() + MIN_INTERVAL_NANOS;
+    /** Throws if the last entry has changed. That happens when a cluster is rolled back to a copy of its data directories. */
+    void requireSameLog(RpcClient client) throws HistoryGapException {
+        if (lastEntry == null) return;
         long index = AppliedLog.lastIndex(last);
-        var request = ReadLogRequest.newBuilder().setAfterIndex(index).setBackupAgeMillis(progress.ageMillis());
-        var page = client.call(ExtensionGrpc.getReadLogMethod(), request.build());
+        var page = read(client, ReadLogRequest.newBuilder().setAfterIndex(index - 1));
+        if (page.getEntriesCount() > 0 && !page.getEntries(0).equals(lastEntry))
+            throw new HistoryGapException("log entry " + index + " has changed: the store was restored");
+    }
+
+    /** Returns the next page, which is empty if the server has no further entries. */
+    ReadLogResponse fetch(RpcClient client, long backupAgeMillis) throws HistoryGapException {
+        long index = AppliedLog.lastIndex(last);
+        var page = read(client, ReadLogRequest.newBuilder().setAfterIndex(index).setBackupAgeMillis(backupAgeMillis));
         if (page.getIncarnation() != last.getIncarnation())
             throw new HistoryGapException("the cluster has another log: the store was restored");
         if (page.getAfterIndex() != index)
             throw new HistoryGapException("the server does not have the log entries after " + index);
-        if (page.getEntriesCount() > 0) records.append(page);
         last = page;
-        return page.getEntriesCount() > 0;
+        if (page.getEntriesCount() > 0) lastEntry = page.getEntriesList().getLast();
+        revision = Math.max(revision, page.getAppliedRevision());
+        return page;
     }
 }

@@ -14,6 +14,7 @@ import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.extension.PrefixUsage;
 import io.actd.protocol.extension.UsageRequest;
+import io.actd.statemachine.kv.Range;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -197,7 +198,7 @@ final class TopCommand extends ClientCommand {
             stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build(), false);
             for (long printed = System.nanoTime(); !hasQuit(); ) {
                 long left = printed + everyNanos - System.nanoTime();
-                var response = left <= 0 ? null : BackupRecorder.next(stream, left);
+                var response = left <= 0 ? null : stream.poll(left);
                 if (response != null) {
                     if (response.getCanceled())
                         throw new RpcException(RpcException.UNAVAILABLE, "the watch was canceled");

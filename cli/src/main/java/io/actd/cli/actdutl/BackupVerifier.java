@@ -2,19 +2,26 @@ package io.actd.cli.actdutl;
 
 import io.actd.cli.backup.Backup;
 import io.actd.cli.backup.BackupSeries;
+import io.actd.cli.backup.RestorePoint;
 import io.actd.cli.backup.SavedSnapshot;
+import io.actd.cli.backup.TempDirectory;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandRunner;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.mvcc.RevisionRecords;
 import io.actd.protocol.api.HashKVResponse;
+import io.actd.protocol.extension.ReadLogResponse;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
 
 /**
- * Verifies a backup: replays the changes onto the snapshots, and compares the resulting hashes with those that the
- * server reported for the same revisions. Keeps keys in memory, but no values.
+ * Verifies a backup. It restores each snapshot into a temporary store, and applies the log up to the next hash that the server has
+ * reported. The store must then have the same hash.
  */
 final class BackupVerifier {
     private final Consumer<String> errors;
@@ -45,7 +52,7 @@ final class BackupVerifier {
     private void attempt(String what, Check step) {
         try {
             step.check();
-        } catch (IOException | CommandException e) {
+        } catch (IOException | CommandException | IllegalStateException e) {
             var reason = CommandRunner.reason(e);
             errors.accept(reason.contains(what) ? reason : what + ": " + reason);
             problems++;
@@ -53,77 +60,68 @@ final class BackupVerifier {
     }
 
     private void check(BackupSeries series) {
-        for (var snapshot : series.snapshots()) {
-            snapshots++;
-            attempt(snapshot.path().toString(), () -> {
-                long revision = SnapshotVerifier.revision(series.fetch(snapshot));
-                if (revision != snapshot.revision()) throw new IOException("unexpected snapshot revision " + revision);
-            });
-        }
+        snapshots += series.snapshots().size();
         files += series.changes().size();
-        if (series.changes().isEmpty()) return;
-        var serverHash = new ArrayList<HashKVResponse>();
+        var serverHashes = new ArrayList<HashKVResponse>();
+        var firstIndex = new LongAccumulator(Math::min, Long.MAX_VALUE);
         attempt(series.directory().toString(), () -> {
+            if (series.changes().isEmpty()) return;
             try (var reader = series.allChanges()) {
-                while (reader.next((change, sub) -> {})) {
-                    if (reader.message() instanceof HashKVResponse hash) serverHash.add(hash);
+                while (reader.next()) {
+                    if (reader.message() instanceof HashKVResponse hash) serverHashes.add(hash);
+                    if (reader.message() instanceof ReadLogResponse page) firstIndex.accumulate(page.getAfterIndex());
                 }
             }
         });
-        var previous = HashKVResponse.getDefaultInstance();
-        for (var hash : serverHash) {
-            if (hash.equals(previous)) continue; // nothing was written between two snapshots
-            for (var snapshot : snapshotsBetween(series, previous.getHashRevision(), hash.getHashRevision())) {
-                attempt(snapshot.path().toString(), () -> compare(series, snapshot, hash));
+        // Without a log there are events, which have no index.
+        long logStart = firstIndex.get() == Long.MAX_VALUE ? 0 : firstIndex.get();
+        for (var snapshot : series.snapshots()) {
+            attempt(snapshot.path().toString(), () -> {
+                long revision = SnapshotVerifier.revision(series.fetch(snapshot));
+                if (revision != snapshot.revision()) throw new IOException("unexpected snapshot revision " + revision);
+                if (series.hasChangesSince(snapshot)) replay(series, snapshot, logStart, serverHashes);
+            });
+        }
+    }
+
+    /** Compares the hash of the snapshot's revision and the next later one. Without a later one, it applies the whole log. */
+    private void replay(BackupSeries series, SavedSnapshot snapshot, long logStart, List<HashKVResponse> serverHashes)
+            throws IOException {
+        try (var directory = new TempDirectory();
+                var store = BackupState.load(series, snapshot, directory);
+                var replayer = new LogReplayer(series, snapshot, store)) {
+            // The retention may have deleted entries after an old snapshot that wrote no revision, such as lease
+            // grants.
+            boolean isLast = snapshot.equals(series.snapshots().getLast());
+            if (!isLast && replayer.state().appliedIndex() < logStart) return;
+            // A snapshot and its hash may be ahead of the saved log.
+            long lastRevision = Math.max(snapshot.revision(), series.lastRevision());
+            for (var hash : serverHashes.stream().distinct().toList()) {
+                long revision = hash.getHashRevision();
+                if (revision < snapshot.revision() || revision > lastRevision) continue;
+                replayer.replayTo(new RestorePoint(series, snapshot, revision, null));
+                // The hash of a revision that the server has just compacted covers records that are removed here.
+                if (replayer.state().store().compactedRevision() <= hash.getCompactRevision())
+                    compare(store.flush(), hash);
+                if (revision > snapshot.revision()) return;
             }
-            previous = hash;
+            replayer.replayTo(new RestorePoint(series, snapshot, snapshot.revision(), Instant.MAX));
         }
     }
 
-    /**
-     * Returns the snapshots to check against the hash at revision {@code to}: all since the previous hash, at revision
-     * {@code from}. Usually there are two; more if the server or the recorder stopped before a snapshot's hash was
-     * saved.
-     */
-    private static List<SavedSnapshot> snapshotsBetween(BackupSeries series, long from, long to) {
-        var first = series.snapshotAtOrBefore(Math.min(from, to));
-        return series.snapshots().stream()
-                .dropWhile(each -> first != null && each.revision() < first.revision())
-                .filter(each -> each.revision() == to || (each.revision() < to && series.hasChangesSince(each)))
-                .toList();
-    }
-
-    private void compare(BackupSeries series, SavedSnapshot snapshot, HashKVResponse serverHash) throws IOException {
-        // For a revision it has compacted, the server's hash covers records that the snapshot lacks.
-        try (var store = StoreFile.open(series.fetch(snapshot))) {
-            if (store.compactedRevision() > serverHash.getCompactRevision()) return;
-        }
+    private void compare(Backend store, HashKVResponse serverHash) throws IOException {
+        RevisionRecords.Source all = records -> {
+            try (var cursor = store.scan(Bucket.KEY, new byte[0], null)) {
+                while (cursor.next()) records.accept(cursor.key(), cursor.value());
+            }
+        };
         long revision = serverHash.getHashRevision();
-        var replayed = RevisionRecords.hashKv(
-                records -> replay(series, snapshot, revision, records), serverHash.getCompactRevision(), revision);
+        var replayed = RevisionRecords.hashKv(all, serverHash.getCompactRevision(), revision);
         if (replayed.hash() != serverHash.getHash()) {
             throw new IOException("replaying up to revision " + revision + " gives the hash "
                     + Integer.toUnsignedString(replayed.hash()) + ", and the server had "
                     + Integer.toUnsignedString(serverHash.getHash()));
         }
         hashes++;
-    }
-
-    private static void replay(
-            BackupSeries series, SavedSnapshot snapshot, long to, RevisionRecords.RecordConsumer records)
-            throws IOException {
-        try (var store = StoreFile.open(series.fetch(snapshot))) {
-            store.readBucket("key", records::accept);
-        }
-        if (snapshot.revision() == to) return;
-        try (var changes = series.changesAfter(snapshot)) {
-            boolean more = true;
-            while (more && changes.revisions().lastComplete() < to) {
-                more = changes.next((change, sub) -> {
-                    if (change.getKv().getModRevision() > snapshot.revision())
-                        RevisionRecords.encode(change, sub, records);
-                });
-            }
-        }
     }
 }

@@ -94,7 +94,7 @@ public final class OfflineBackupCommands extends CommandGroup {
             description = {
                 "Replays a whole backup, and compares its hashes with those that the server reported.",
                 "",
-                "The backup may keep running."
+                "The backup may keep running. The command restores one snapshot at a time into $TMPDIR."
             })
     public static final class Verify extends BackupCommand {
         @Override
@@ -166,8 +166,7 @@ public final class OfflineBackupCommands extends CommandGroup {
             }
             try (var last = Objects.requireNonNull(series.readLast())) {
                 var to = Instant.ofEpochMilli(Math.max(from.toEpochMilli() + 1, last.millis()));
-                return new Span(
-                        from, to, revision, Math.max(revision, last.revisions().lastComplete()), bytes, series.name());
+                return new Span(from, to, revision, Math.max(revision, last.revision()), bytes, series.name());
             }
         }
     }

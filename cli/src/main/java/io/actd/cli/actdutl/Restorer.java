@@ -1,6 +1,5 @@
 package io.actd.cli.actdutl;
 
-import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.persistence.mvcc.RevisionRecords;
@@ -34,10 +33,10 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
     /** Adds changes to a store that was filled from a snapshot. */
     @FunctionalInterface
     interface ChangeSource {
-        ChangeSource NONE = (snapshot, store, revision) -> revision;
+        ChangeSource NONE = (store, revision) -> revision;
 
         /** Returns the new revision. */
-        long addTo(StoreFile snapshot, StoreBuilder store, long revision) throws IOException;
+        long addTo(StoreBuilder store, long revision) throws IOException;
     }
 
     /** Returns the revision of the new store. */
@@ -57,19 +56,12 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
     }
 
     private long writeTo(DataDirBuilder target, Future<byte[]> checked) throws IOException {
-        var revision = new long[] {1};
-        try (var snapshot = StoreFile.open(file);
-                var store = target.newStore()) {
-            var records = BoltSnapshot.withFeatureLevel(snapshot.file(), StoreFile.BUCKETS, store::put);
-            snapshot.read("restoring", (bucket, key, value) -> {
-                revision[0] = Math.max(revision[0], revision(bucket, key, value));
-                records.put(bucket, key, value);
-            });
-            revision[0] = laterChanges.addTo(snapshot, store, revision[0]);
+        try (var store = target.newStore()) {
+            long revision = laterChanges.addTo(store, copy(file, store));
             long replayedIndex = ConsistentIndex.read(store.flush()).index(); // 0 if no log was replayed
             if (bumpRevision > 0) {
-                revision[0] += bumpRevision;
-                RevisionRecords.bumpRevision(revision[0], store::put);
+                revision += bumpRevision;
+                RevisionRecords.bumpRevision(revision, store::put);
             }
             replaceMembers(store);
             var snapshotMetadata = store.finish();
@@ -77,9 +69,17 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
             var log = new WalTail(owner, new HardState(InitialMembers.TERM, 0, snapshotMetadata.index()), List.of());
             store.close();
             target.markRestored(initialMembers.marker());
-            target.finish(snapshotMetadata, log, incarnation(result(checked), replayedIndex, revision[0]));
+            target.finish(snapshotMetadata, log, incarnation(result(checked), replayedIndex, revision));
+            return revision;
         }
-        return revision[0];
+    }
+
+    /** Copies the records of a snapshot into a store, and returns the snapshot's revision. */
+    static long copy(Path file, StoreBuilder store) throws IOException {
+        try (var snapshot = StoreFile.open(file)) {
+            return snapshot.read(
+                    "restoring", BoltSnapshot.withFeatureLevel(snapshot.file(), StoreFile.BUCKETS, store::put));
+        }
     }
 
     private static byte[] result(Future<byte[]> checked) throws IOException {
@@ -92,12 +92,6 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
         } catch (InterruptedException e) {
             throw new InterruptedIOException();
         }
-    }
-
-    /** Returns the lower bound for the store's revision that this record implies; 0 or less if it implies none. */
-    static long revision(Bucket bucket, byte[] key, byte[] value) {
-        if (bucket == Bucket.KEY) return RevisionRecords.main(key);
-        return bucket == Bucket.META ? RevisionRecords.compactedRevision(key, value) : 0;
     }
 
     /** Also overwrites the applied index, its term and the Raft configuration. */

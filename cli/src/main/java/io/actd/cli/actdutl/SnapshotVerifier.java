@@ -14,12 +14,8 @@ public final class SnapshotVerifier {
      */
     public static long revision(Path snapshot) throws IOException {
         StoreFile.verifyChecksum(snapshot, true);
-        var revision = new long[] {1};
         try (var store = StoreFile.open(snapshot)) {
-            store.read(
-                    "checking",
-                    (bucket, key, value) -> revision[0] = Math.max(revision[0], Restorer.revision(bucket, key, value)));
+            return store.read("checking", (bucket, key, value) -> {});
         }
-        return revision[0];
     }
 }

@@ -28,12 +28,6 @@ record StoreFile(Path path, BoltFile file) implements Closeable {
     private static final int SHA256_BYTES = 32;
     private static final int SECTOR_BYTES = 512;
 
-    /** Receives records in file order. */
-    @FunctionalInterface
-    interface RecordConsumer {
-        void accept(Bucket bucket, byte[] key, byte[] value) throws IOException;
-    }
-
     static StoreFile open(Path path) throws IOException {
         requireFile(path);
         var store = new StoreFile(path, BoltFile.open(path));
@@ -104,16 +98,20 @@ record StoreFile(Path path, BoltFile file) implements Closeable {
         });
     }
 
-    /** Reads all records of the known buckets, in order. */
-    void read(String progressLabel, RecordConsumer records) throws IOException {
+    /** Reads the records of all known buckets in order, and returns the store's revision. */
+    long read(String progressLabel, RevisionRecords.BucketWriter records) throws IOException {
+        var revision = new LongAccumulator(Math::max, Math.max(1, compactedRevision()));
         try (var progress = new ProgressBar(progressLabel, file.sizeBytes())) {
-            for (var bucket : BUCKETS) {
-                readBucket(bucket.name(), (key, value) -> {
-                    records.accept(bucket.bucket(), key, value);
+            for (var named : BUCKETS) {
+                var bucket = named.bucket();
+                readBucket(named.name(), (key, value) -> {
+                    if (bucket == Bucket.KEY) revision.accumulate(RevisionRecords.main(key));
+                    records.put(bucket, key, value);
                     progress.add(key.length + value.length);
                 });
             }
         }
+        return revision.get();
     }
 
     @Override

@@ -17,8 +17,7 @@ public sealed interface Backup extends Closeable permits BackupDirectory, Backup
      */
     static Backup open(String location, Consumer<String> log) throws IOException {
         if (!isUrl(location)) return new BackupDirectory(Path.of(location));
-        var temporary = System.getenv().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir"));
-        return new BackupBucket(ObjectStore.open(location, log), Path.of(temporary));
+        return new BackupBucket(ObjectStore.open(location, log), new TempDirectory());
     }
 
     /** Whether the location is a URL instead of a directory. */

@@ -1,9 +1,6 @@
 package io.actd.cli.backup;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -12,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A backup in an object store, with the same names as in a directory. The paths of its files are relative to the prefix.
@@ -23,20 +19,15 @@ public final class BackupBucket implements Backup {
     private static final long CACHE_BYTES = 256 << 20;
 
     private final ObjectStore store;
-    private final Path temporary;
+    private final TempDirectory downloads;
     private final Cache snapshots = new Cache();
     private final Cache changes = new Cache();
-    private final Thread cleanup = new Thread(this::deleteDownloads);
-    private volatile @Nullable Path downloads;
     private Map<String, Long> sizes = Map.of();
 
-    /**
-     * @param store is closed with this object
-     * @param temporary the directory in which one for downloads is created
-     */
-    BackupBucket(ObjectStore store, Path temporary) {
+    /** Both arguments are closed with this object. */
+    BackupBucket(ObjectStore store, TempDirectory downloads) {
         this.store = store;
-        this.temporary = temporary;
+        this.downloads = downloads;
     }
 
     /** Returns the name of the object for a file of a series. */
@@ -65,13 +56,7 @@ public final class BackupBucket implements Backup {
 
     @Override
     public Path fetch(Path file) throws IOException {
-        var directory = downloads;
-        if (directory == null) {
-            directory = Files.createTempDirectory(temporary, "actd-download-");
-            downloads = directory;
-            Runtime.getRuntime().addShutdownHook(cleanup);
-        }
-        var local = directory.resolve(file);
+        var local = downloads.path().resolve(file);
         (name(file).endsWith(".db") ? snapshots : changes).load(local, bytes(file));
         return local;
     }
@@ -94,25 +79,10 @@ public final class BackupBucket implements Backup {
         }
     }
 
-    private synchronized void deleteDownloads() {
-        var directory = downloads;
-        try {
-            if (directory != null) MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
-            downloads = null;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     @Override
     public void close() {
         store.close();
-        deleteDownloads();
-        try {
-            Runtime.getRuntime().removeShutdownHook(cleanup);
-        } catch (IllegalStateException e) {
-            // the JVM is exiting
-        }
+        downloads.close();
     }
 
     @Override

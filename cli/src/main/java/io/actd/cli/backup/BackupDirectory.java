@@ -1,5 +1,6 @@
 package io.actd.cli.backup;
 
+import com.google.common.primitives.Longs;
 import io.actd.cli.common.CommandException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -36,6 +37,17 @@ public record BackupDirectory(Path path) implements Backup {
         }
         file.close();
         throw CommandException.error("another backup is writing to " + path);
+    }
+
+    /** Returns the ID of the cluster whose backup this is; 0 if none was saved. */
+    public long clusterId() throws IOException {
+        var file = path.resolve("cluster");
+        return Files.exists(file) && Files.size(file) == Long.BYTES ? Longs.fromByteArray(Files.readAllBytes(file)) : 0;
+    }
+
+    /** Saves the ID that {@link #clusterId} returns. */
+    public void saveClusterId(long id) throws IOException {
+        sync(Files.write(path.resolve("cluster"), Longs.toByteArray(id)));
     }
 
     @Override

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param startTime the start time, in whole seconds
  * @param snapshots oldest first; those before the first change file can only be restored individually
- * @param changes oldest first
+ * @param changes oldest first; empty in a backup of etcd
  */
 public record BackupSeries(
         Backup backup, Path directory, Instant startTime, List<SavedSnapshot> snapshots, List<ChangeFile> changes) {
@@ -38,10 +38,10 @@ public record BackupSeries(
         return !changes.isEmpty() && changes.getFirst().firstRevision() <= snapshot.revision() + 1;
     }
 
-    /** Whether the change files have the server's log entries too. Either all of them begin with a page of the log, or none. */
+    /** Whether the change files have the server's log. Those that actd 0.2.0 has written for etcd have watch events instead. */
     public boolean hasLog() throws IOException {
         try (var reader = new SeriesReader(backup, changes, Long.MAX_VALUE)) {
-            return reader.next((event, sub) -> {}) && reader.lastLogPage() != null;
+            return reader.next() && reader.lastLogPage() != null;
         }
     }
 
@@ -69,6 +69,13 @@ public record BackupSeries(
                 snapshots.isEmpty() ? Long.MAX_VALUE : snapshots.getLast().revision());
     }
 
+    /** Returns the highest revision that the change files are known to include; 0 if there are none. */
+    public long lastRevision() throws IOException {
+        try (var reader = readLast()) {
+            return reader == null ? 0 : reader.revision();
+        }
+    }
+
     /**
      * Reads the last change file to its end, and returns the reader, which the caller must close; null if there is no
      * file.
@@ -76,7 +83,7 @@ public record BackupSeries(
     public @Nullable SeriesReader readLast() throws IOException {
         if (changes.isEmpty()) return null;
         var reader = new SeriesReader(backup, changes.getLast());
-        while (reader.next((event, sub) -> {})) {}
+        while (reader.next()) {}
         return reader;
     }
 }

@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * A file with all changes of a range of revisions.
+ * A file with a part of the log.
  *
  * @param time when the file was created, in whole seconds
- * @param firstRevision the revision of its first change, if it has any
+ * @param firstRevision the earlier files of the series include every revision below this one
  * @param isFinished false while it is being written, or if the writer was killed
  */
 public record ChangeFile(Path path, Instant time, long firstRevision, boolean isFinished) {

@@ -72,15 +72,10 @@ public record RestorePoint(
         for (var series : all.reversed()) {
             if (series.snapshots().isEmpty()) continue;
             var snapshot = series.snapshots().getLast();
-            return new RestorePoint(series, snapshot, Math.max(snapshot.revision(), lastRevision(series)), Instant.MAX);
+            return new RestorePoint(
+                    series, snapshot, Math.max(snapshot.revision(), series.lastRevision()), Instant.MAX);
         }
         return null;
-    }
-
-    private static long lastRevision(BackupSeries series) throws IOException {
-        try (var reader = series.readLast()) {
-            return reader == null ? 0 : reader.revisions().lastComplete();
-        }
     }
 
     /** A restored cluster reuses revisions, so the same revision can be a different state in each series. */
@@ -113,7 +108,7 @@ public record RestorePoint(
                     && series.hasChangesSince(each)) snapshot = each;
         }
         boolean restorable = snapshot.revision() == revision
-                || (series.hasChangesSince(snapshot) && revision <= lastRevision(series));
+                || (series.hasChangesSince(snapshot) && revision <= series.lastRevision());
         return restorable ? new RestorePoint(series, snapshot, revision, time) : null;
     }
 
@@ -124,25 +119,21 @@ public record RestorePoint(
                 .orElseThrow(() -> CommandException.error(backup + " begins after " + PointInTime.text(time)));
     }
 
-    /** The revision that the store had at that time, according to the backup. */
-    public static long revisionAt(Backup backup, Instant time) throws IOException {
-        return revisionAt(seriesAt(backup, backup.series(), time), time);
-    }
-
+    /** Returns the highest revision that the series is known to have had at that time. */
     private static long revisionAt(BackupSeries series, Instant time) throws IOException {
         var files = series.changes().stream()
                 .filter(file -> !file.time().isAfter(time))
                 .toList();
         if (files.isEmpty()) {
-            throw CommandException.error("changes of " + PointInTime.text(time)
-                    + " are no longer retained; use a snapshot of " + series.directory());
+            throw CommandException.error("the backup has only snapshots of the time around " + PointInTime.text(time)
+                    + ": pass the revision of one, which \"backup list " + series.backup() + "\" shows");
         }
         long revision = files.getLast().firstRevision() - 1;
         long lastMillis = 0;
         try (var reader = new SeriesReader(series.backup(), files.getLast())) {
-            while (reader.next((event, sub) -> {})) {
+            while (reader.next()) {
                 if (reader.millis() > time.toEpochMilli()) return revision;
-                revision = reader.revisions().lastComplete();
+                revision = reader.revision();
                 lastMillis = reader.millis();
             }
         }

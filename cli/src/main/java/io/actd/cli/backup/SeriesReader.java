@@ -8,16 +8,17 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads consecutive change files, holding one record in memory. Not thread-safe. */
+/** Reads consecutive change files, and holds one record in memory. Not thread-safe. */
 public final class SeriesReader implements AutoCloseable {
     private final Backup backup;
     private final List<ChangeFile> files;
-    private final RevisionTracker revisions;
     private int nextFile;
     private @Nullable ChangeReader file;
     private @Nullable ChangeRecord record;
     private @Nullable ReadLogResponse lastLogPage;
+    private ReadLogResponse.@Nullable Entry lastEntry;
     private long highestIndex;
+    private long revision;
     private long clusterId;
 
     /**
@@ -27,40 +28,54 @@ public final class SeriesReader implements AutoCloseable {
     SeriesReader(Backup backup, List<ChangeFile> files, long before) {
         this.backup = backup;
         this.files = files;
-        this.revisions = new RevisionTracker(Math.min(before, files.getFirst().firstRevision() - 1));
+        this.revision = Math.min(before, files.getFirst().firstRevision() - 1);
     }
 
     SeriesReader(Backup backup, ChangeFile file) {
         this(backup, List.of(file), Long.MAX_VALUE);
     }
 
-    /** Reads the next record, and delivers its events to {@code changes}. Returns false after the last record. */
-    public boolean next(RevisionTracker.EventConsumer changes) throws IOException {
+    /**
+     * Reads the next record. Returns false after the last one.
+     *
+     * @throws IOException if a file is corrupt or missing
+     */
+    public boolean next() throws IOException {
         while (true) {
             var next = file == null ? null : file.next();
             if (next != null) {
                 record = next;
-                if (next.message() instanceof WatchResponse response) add(response, changes);
-                if (next.message() instanceof ReadLogResponse page) {
-                    if (lastLogPage != null) requireNoGap(highestIndex, page);
-                    highestIndex = Math.max(highestIndex, AppliedLog.lastIndex(page)); // files may overlap
-                    lastLogPage = page;
-                }
+                if (next.message() instanceof ReadLogResponse page) onPage(page);
+                if (next.message() instanceof WatchResponse events) onEvents(events);
                 return true;
             }
             if (nextFile == files.size()) return false;
             close();
             var following = files.get(nextFile++);
-            requireNoGapBefore(following);
+            if (following.firstRevision() > revision + 1) {
+                throw new IOException("changes from revision " + (revision + 1) + " to "
+                        + (following.firstRevision() - 1) + " are missing: a file before " + following.path()
+                        + " is lost");
+            }
             file = new ChangeReader(following.at(backup.fetch(following.path())));
         }
     }
 
-    private void requireNoGapBefore(ChangeFile following) throws IOException {
-        long missing = revisions.lastComplete() + 1;
-        if (following.firstRevision() <= missing) return;
-        throw new IOException("changes from revision " + missing + " to " + (following.firstRevision() - 1)
-                + " are missing: a file before " + following.path() + " is lost");
+    private void onPage(ReadLogResponse page) throws IOException {
+        if (lastLogPage != null) requireNoGap(highestIndex, page);
+        highestIndex = Math.max(highestIndex, AppliedLog.lastIndex(page)); // files may overlap
+        revision = Math.max(revision, page.getAppliedRevision());
+        clusterId = page.getHeader().getClusterId();
+        lastLogPage = page;
+        if (page.getEntriesCount() > 0) lastEntry = page.getEntriesList().getLast();
+    }
+
+    /** Only actd 0.2.0 has written events. The last revision of a fragment continues in the next response. */
+    private void onEvents(WatchResponse response) {
+        clusterId = response.getHeader().getClusterId();
+        if (response.getEventsCount() == 0) return;
+        long last = response.getEventsList().getLast().getKv().getModRevision();
+        revision = Math.max(revision, response.getFragment() ? last - 1 : last);
     }
 
     /** Throws if log entries are missing between this index and the page. */
@@ -69,21 +84,17 @@ public final class SeriesReader implements AutoCloseable {
             throw new IOException("log entries " + (index + 1) + " to " + page.getAfterIndex() + " are missing");
     }
 
-    /** The last page of the log that was read, or null. */
+    /** Returns the last page of the log that was read, or null. */
     public @Nullable ReadLogResponse lastLogPage() {
         return lastLogPage;
     }
 
-    private void add(WatchResponse response, RevisionTracker.EventConsumer changes) throws IOException {
-        clusterId = response.getHeader().getClusterId();
-        try {
-            revisions.add(response, changes);
-        } catch (RevisionTracker.MissingRevisionException e) {
-            throw new IOException(files.get(nextFile - 1).path() + ": " + e.getMessage(), e);
-        }
+    /** Returns the last log entry that was read, or null. */
+    public ReadLogResponse.@Nullable Entry lastEntry() {
+        return lastEntry;
     }
 
-    /** The message of the last record. */
+    /** Returns the message of the last record, or null if nothing was read. */
     public @Nullable Message message() {
         return record == null ? null : record.message();
     }
@@ -93,14 +104,14 @@ public final class SeriesReader implements AutoCloseable {
         return record == null ? 0 : record.millis();
     }
 
-    /** The id of the cluster that made the changes; 0 if nothing was read. */
+    /** Returns the ID of the cluster that made the changes; 0 if nothing was read. */
     public long clusterId() {
         return clusterId;
     }
 
-    /** Returns the tracker of the revisions read so far. */
-    public RevisionTracker revisions() {
-        return revisions;
+    /** Returns the highest revision that the records so far are known to include. They may include later ones too. */
+    public long revision() {
+        return revision;
     }
 
     @Override

@@ -54,7 +54,7 @@ public final class Spool implements Closeable {
         store = ObjectStore.open(url, log);
         var name = URLEncoder.encode(store.toString().replace("://", "-"), StandardCharsets.UTF_8);
         directory = new BackupDirectory(parent.resolve(name));
-        bucket = new BackupBucket(store, directory.path());
+        bucket = new BackupBucket(store, new TempDirectory(directory.path()));
         writerFile = directory.path().resolve(WRITER);
     }
 

@@ -4,8 +4,9 @@
  *
  * <pre>
  *   DIR/lock                                    locked by the process that writes
+ *   DIR/cluster                                 the ID of the cluster
  *   DIR/20261220T104207Z/                       a series: an unbroken history, by the time it began
- *       20261220T104207Z-r121.changes           all changes from revision 121 on, up to those of the next file
+ *       20261220T104207Z-r121.changes           the log, from the entry that wrote revision 121 or a later one
  *       20261220T104212Z-r130.db                a snapshot at revision 130, as etcd writes it
  *       20261220T114207Z-r5231.changes.part     still being written, or left by a killed process
  *
@@ -14,13 +15,15 @@
  *   end     = 0:u32 0:u8 millis:u64 crc:u32     always the last record
  * </pre>
  *
- * Numbers are big endian. {@code bytes} is the length of the message. {@code millis} is the time of receipt, since the epoch; it
- * never decreases. {@code crc} is the CRC-32C of the whole file up to here without the other checksums, so it also shows that a
- * record is missing. Messages are server responses: type 1 is a {@code WatchResponse} of a watch of all keys,
- * 2 a {@code HashKVResponse} to compare with, 3 the {@code LeaseTimeToLiveResponse} of a lease that a later change uses, 4 a
- * {@code ReadLogResponse}. A series of actd has type 4 instead of 3: each file begins with an empty page that says where its log
- * entries begin, and an entry precedes its events. The first {@code WatchResponse} of a file is the one that created the watch. A
- * revision may be repeated; a revision of which a file has only a part does not count.
+ * <p>Numbers are big endian. {@code bytes} is the length of the message. {@code millis} is the time at which it was received,
+ * since the epoch, and never decreases. {@code crc} is the CRC-32C of the file up to here, without the other checksums, so it also
+ * shows that a record is missing.
+ *
+ * <p>The messages are responses of the server. Type 4 is a {@code ReadLogResponse}, a page of the log. Each file begins with an
+ * empty page that says where its entries begin. Type 2 is the {@code HashKVResponse} for the revision of a snapshot.
+ *
+ * <p>actd 0.2.0 also wrote the responses of a watch of all keys (type 1), and for etcd a {@code LeaseTimeToLiveResponse} for each
+ * lease (type 3). They are applied only if the series has no log.
  */
 @NullMarked
 package io.actd.cli.backup;

@@ -113,6 +113,18 @@ public final class RpcStream<Q, R> implements AutoCloseable {
         throw status;
     }
 
+    /** Like {@link #next} for a call that never ends by itself, such as a watch. Returns null after the timeout. */
+    public @Nullable R poll(long timeoutNanos) {
+        try {
+            var response = next(timeoutNanos);
+            if (response == null) throw new RpcException(RpcException.UNAVAILABLE, "the server closed the stream");
+            return response;
+        } catch (RpcException e) {
+            if (e.code() == RpcException.DEADLINE_EXCEEDED) return null;
+            throw e;
+        }
+    }
+
     /** Waits, and sends the request again. Returns false if the rejection is final. */
     private boolean retry(Pushback pushback) throws InterruptedException {
         var request = repeatable;

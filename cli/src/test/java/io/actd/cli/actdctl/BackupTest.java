@@ -13,7 +13,10 @@ import io.actd.cli.common.PointInTime;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.TlsOptions;
 import io.actd.node.Actd;
+import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.mvcc.Event;
 import io.actd.testkit.Etcd;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -68,8 +71,8 @@ class BackupTest {
         return directory.resolve("backup");
     }
 
-    private void save(Duration snapshotEvery) {
-        var settings = new RpcClient.Settings(
+    private RpcClient.Settings settings() {
+        return new RpcClient.Settings(
                 List.of(URI.create(tool.endpoint())),
                 new TlsOptions(null, null, null, false),
                 Duration.ofSeconds(5),
@@ -77,7 +80,10 @@ class BackupTest {
                 "",
                 "",
                 "");
-        recorder = new BackupRecorder(settings, new BackupDestination.Local(backup(), null), snapshotEvery, log::add);
+    }
+
+    private void save(Duration snapshotEvery) {
+        recorder = new BackupRecorder(settings(), new BackupDestination.Local(backup(), null), snapshotEvery, log::add);
         // On its own thread, because the server needs the common pool.
         running = new FutureTask<>(() -> {
             recorder.run();
@@ -103,9 +109,7 @@ class BackupTest {
         try {
             var all = new BackupDirectory(backup()).series();
             if (all.isEmpty() || all.getLast().snapshots().isEmpty()) return 0;
-            try (var reader = all.getLast().readLast()) {
-                return reader == null ? 0 : reader.revisions().lastComplete();
-            }
+            return all.getLast().lastRevision();
         } catch (IOException | RuntimeException e) {
             return 0; // the file does not exist yet, or was just renamed
         }
@@ -246,23 +250,6 @@ class BackupTest {
                 .startsWith("1 Error: cannot restore that point in time"));
     }
 
-    @Test
-    void revisionInManyFragments_isSavedAndRestored() throws Exception {
-        save(Duration.ofHours(1));
-        awaitSaved(put("kept", "1"));
-        for (int i = 0; i < 20; i++) put("long/" + i + "k".repeat(500_000), "v");
-        tool.run("del", "--prefix", "long/");
-        long last = put("after", "1");
-        awaitSaved(last);
-        stopBackup();
-
-        try (var member = restored("last")) {
-            assertEquals(
-                    keyValues(tool, last),
-                    keyValues(new ActdctlRunner(member.clientUrls().getFirst()), 0));
-        }
-    }
-
     private static long revisionAfterPut(ActdctlRunner tool) {
         var out = tool.run("put", "later", "x", "-w", "fields").out();
         return Long.parseLong(out.replaceAll("(?s).*\"Revision\" : ([0-9]+).*", "$1"));
@@ -378,47 +365,38 @@ class BackupTest {
     }
 
     @Test
-    void zeroInterval_takesOneSnapshot() throws Exception {
-        tool.run("compaction", Long.toString(put("k", "1")));
+    void changesCompactedWhileTheBackupIsStopped_seriesContinues() throws Exception {
         save(Duration.ZERO);
-        awaitSaved(1);
-        // The recorder asks for the compacted revision when no snapshot is due.
-        await(() -> snapshots() > 1 || knowsCompaction());
+        awaitSaved(put("k", "1"));
         stopBackup();
-        assertEquals(1, snapshots());
-    }
-
-    private int snapshots() {
-        try {
-            return new BackupDirectory(backup()).series().getLast().snapshots().size();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private boolean knowsCompaction() {
-        try (var changes = new BackupDirectory(backup()).series().getLast().allChanges()) {
-            while (changes.next((event, sub) -> {})) {
-                if (changes.message() instanceof WatchResponse response && response.getCanceled()) return true;
-            }
-            return false;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        long compacted = put("k", "2");
+        tool.run("compaction", Long.toString(put("k", "3")));
+        save(Duration.ZERO);
+        awaitSaved(put("k", "4"));
+        stopBackup();
+        var series = new BackupDirectory(backup()).series();
+        assertEquals(1, series.size());
+        assertEquals(1, series.getFirst().snapshots().size());
+        assertEquals("k\n2\n", fromBackup("k", "--at", compacted));
     }
 
     @Test
-    void changesCompacted_startsNewSeries() throws Exception {
-        save(Duration.ofHours(1));
-        awaitSaved(put("k", "1"));
+    void dataDirectoryRolledBack_startsNewSeries() throws Exception {
+        var url = server.clientUrls().getFirst();
+        put("k", "1");
+        server.close();
+        var copy = copyOf(directory.resolve("member"), directory.resolve("copy"));
+        server = TestServer.start(directory.resolve("member"), url, peerUrl);
+        save(Duration.ZERO);
+        awaitSaved(1);
+        awaitSaved(put("k", "lost"));
         stopBackup();
-        put("k", "2");
-        tool.run("compaction", Long.toString(put("k", "3")));
-        save(Duration.ofHours(1));
-        await(() -> log.stream().anyMatch(line -> line.contains("were compacted")));
-        awaitSaved(put("k", "4"));
+        server.close();
+        server = TestServer.start(copy, url, peerUrl);
+        for (int i = 0; i < 5; i++) put("k", "other");
+        save(Duration.ZERO);
+        await(() -> log.stream().anyMatch(line -> line.contains("has changed: the store was restored")));
         stopBackup();
-        assertEquals(2, new BackupDirectory(backup()).series().size());
     }
 
     @Test
@@ -459,56 +437,66 @@ class BackupTest {
     }
 
     @Test
-    void logIsIncompleteOrContradictsTheEvents_restoreFails() throws Exception {
+    void pageOfTheLogIsMissing_verifyAndRestoreFail() throws Exception {
         save(Duration.ZERO);
         awaitSaved(1);
         for (var value : List.of("first", "second")) awaitSaved(put("k", value));
         stopBackup();
-        ForgedChanges.replaceValue(backup(), "second", "x");
-        var output = actdutl("backup", "restore", backup(), "--data-dir", directory.resolve("new"));
-        assertTrue(output.startsWith("1 ") && output.contains("differ at revision 3"), output);
         ForgedChanges.removeLogPages(backup(), "first");
-        output = actdutl("backup", "verify", backup());
+        var output = actdutl("backup", "verify", backup());
+        assertTrue(output.startsWith("1 ") && output.contains("log entries"), output);
+        output = actdutl("backup", "restore", backup(), "--data-dir", directory.resolve("new"));
         assertTrue(output.startsWith("1 ") && output.contains("log entries"), output);
     }
 
+    /** This is how actd 0.2.0 has saved the changes of etcd. */
     @Test
-    void backupWithoutLog_restoresKeysWithAWarningAndIsNotContinued() throws Exception {
-        put("k", "1");
+    void backupOfEvents_isRestoredWithAWarningAndIsNotContinued() throws Exception {
+        long before = put("k", "1");
         save(Duration.ZERO);
-        awaitSaved(2);
-        awaitSaved(put("leased", "2", "--ttl", "600s"));
-        var time = TimeTravelCommandsTest.betweenWrites();
-        awaitSaved(put("k", "3"));
+        awaitSaved(before);
         stopBackup();
-        ForgedChanges.removeLog(backup());
-        var peer = TestServer.peerUrl();
-        var output = actdutl(
-                "backup",
-                "restore",
-                backup(),
-                "--data-dir",
-                directory.resolve("new"),
-                "--initial-cluster",
-                "default=" + peer,
-                "--initial-advertise-peer-urls",
-                peer);
-        assertTrue(output.startsWith("0 Warning: "), output);
-        try (var member = TestServer.start(directory.resolve("new"), "http://127.0.0.1:0", peer)) {
-            var restored = new ActdctlRunner(member.clientUrls().getFirst());
-            assertEquals(keyValues(tool, 0), keyValues(restored, 0));
-            assertEquals(tool.run("lease", "list"), restored.run("lease", "list"));
-            assertEquals("k\n1\n", restored.run("get", "k", "--at", time).out());
+        put("leased", "2", "--ttl", "600s");
+        tool.runWith("\nput a 1\nput b 2\ndel k\n\n\n", "txn");
+        long last = put("a", "3");
+        var events = new ArrayList<Event>();
+        try (var client = new RpcClient(settings());
+                var watch = client.stream(WatchGrpc.getWatchMethod())) {
+            var all = ClientCommand.Range.ofPrefix("").watch().setStartRevision(before + 1);
+            watch.send(WatchRequest.newBuilder().setCreateRequest(all).build(), false);
+            while (events.size() < 5) events.addAll(watch.next(Long.MAX_VALUE).getEventsList());
+            var header = WatchResponse.newBuilder().setHeader(BackupRecorder.currentHeader(client));
+            var created = header.clone().setCreated(true).build();
+            // The first watch breaks within the transaction.
+            ForgedChanges.replaceAll(
+                    backup(),
+                    created,
+                    header.clone()
+                            .addAllEvents(events.subList(0, 2))
+                            .setFragment(true)
+                            .build(),
+                    created,
+                    header.clone()
+                            .addAllEvents(events.subList(0, 3))
+                            .setFragment(true)
+                            .build(),
+                    header.clone().addAllEvents(events.subList(3, 5)).build());
         }
+        assertTrue(actdutl("backup", "verify", backup()).startsWith("0 "));
+        assertEquals(
+                keyValues(tool, last), fromBackup("", "--prefix", "-w", "json").replaceFirst(".*?\"kvs\"", ""));
+        var output = actdutl("backup", "restore", backup(), "--data-dir", directory.resolve("new"));
+        assertTrue(output.startsWith("0 Warning: ") && output.contains("revision " + last), output);
+
+        log.clear();
         save(Duration.ZERO);
-        await(() -> log.size() > 2 && log.getLast().startsWith("saved a snapshot"));
+        await(() -> log.stream().anyMatch(line -> line.startsWith("saved a snapshot")));
         stopBackup();
         assertTrue(new BackupDirectory(backup()).series().getLast().hasLog());
     }
 
     @Test
-    @Tag("slow")
-    void backupOfEtcd_restoresKeysAndTheirLeases() throws Exception {
+    void backupOfEtcd_hasOnlySnapshotsAndRefusesAnotherCluster() throws Exception {
         var url = TestServer.peerUrl();
         var etcd = new ProcessBuilder(
                         Etcd.binary("etcd"),
@@ -518,27 +506,24 @@ class BackupTest {
                         "--listen-peer-urls=" + TestServer.peerUrl())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
+        var actd = tool;
         tool = new ActdctlRunner(url);
-        try (var backup = backUpOnceServing(url)) {
-            var lease = tool.run("lease", "grant", "600").out().split(" ")[1];
-            put("leased", "x", "--lease=" + lease);
-            backup.awaitSaved();
-            var peer = TestServer.peerUrl();
-            assertTrue(backup.restore(directory.resolve("new"), peer).startsWith("Warning: "));
-            try (var member = TestServer.start(directory.resolve("new"), "http://127.0.0.1:0", peer)) {
-                var restored = new ActdctlRunner(member.clientUrls().getFirst());
-                assertEquals(keyValues(tool, 0), keyValues(restored, 0));
-                assertTrue(restored.run("lease", "timetolive", lease).out().contains("granted with TTL(600s)"));
-            }
+        try {
+            assertEquals(0, tool.run("get", "k", "--dial-timeout=2m").exitCode());
+            save(Duration.ofSeconds(1));
+            await(() -> log.size() > 1);
+            long last = put("k", "1");
+            await(() -> lastSnapshot() >= last);
+            stopBackup();
+            assertTrue(log.getFirst().contains("only snapshots are saved"), log::toString);
+            var output = actdutl("backup", "verify", backup());
+            assertTrue(output.startsWith("0 ") && output.contains(" 0 change files"), output);
+            assertEquals("k\n1\n", fromBackup("k"));
         } finally {
             etcd.destroyForcibly().waitFor();
         }
-    }
-
-    private ContinuousBackup backUpOnceServing(String url) throws Exception {
-        assertEquals(
-                0, new ActdctlRunner(url).run("get", "k", "--dial-timeout=2m").exitCode());
-        return new ContinuousBackup(url, "unused", backup());
+        var error = actd.run("backup", "run", backup().toString()).err();
+        assertTrue(error.contains("is the backup of cluster"), error);
     }
 
     private String fromBackup(Object... args) {

@@ -60,14 +60,13 @@ public final class ContinuousBackup implements AutoCloseable {
     /** Waits until the backup has everything that the cluster has acknowledged. */
     public void awaitSaved() throws Exception {
         try (var client = new RpcClient(settings)) {
-            long revision = BackupRecorder.currentHeader(client).getRevision();
+            BackupRecorder.currentHeader(client);
             var end = LogFetcher.atEnd(client);
             await(() -> {
                 try (var saved = series().readLast()) {
-                    return saved.revisions().lastComplete() >= revision
-                            && (end == null
-                                    || AppliedLog.lastIndex(saved.lastLogPage())
-                                            >= end.position().getAfterIndex());
+                    return saved.revision() >= end.revision()
+                            && AppliedLog.lastIndex(saved.lastLogPage())
+                                    >= end.position().getAfterIndex();
                 }
             });
         }

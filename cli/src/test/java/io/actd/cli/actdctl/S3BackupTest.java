@@ -3,7 +3,6 @@ package io.actd.cli.actdctl;
 import static io.actd.cli.actdctl.BackupTest.actdutl;
 import static io.actd.cli.actdctl.BackupTest.keyValues;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,7 +15,6 @@ import io.actd.cli.backup.S3Server.Kind;
 import io.actd.cli.backup.Spool;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.TlsOptions;
-import io.actd.testkit.Etcd;
 import io.actd.testkit.TcpProxy;
 import java.io.IOException;
 import java.net.URI;
@@ -138,7 +136,7 @@ class S3BackupTest {
     }
 
     @Test
-    void spoolIsFull_recordingPausesAndACompactionStartsANewSeries() throws Exception {
+    void spoolIsFull_recordingPausesAndThenContinuesTheSeries() throws Exception {
         start(Kind.MINIO);
         var run = new Run("spool", 50_000, Duration.ZERO, null);
         awaitLog("uploaded the snapshot");
@@ -148,12 +146,10 @@ class S3BackupTest {
         put();
         put();
         compact();
-        log.clear();
         proxy.acceptConnections();
-        awaitLog("starting a new series");
-        awaitLog("uploaded the snapshot");
+        run.awaitSpooled();
         run.stop();
-        assertRestoresTheSource(2);
+        assertRestoresTheSource(1);
     }
 
     @Test
@@ -180,33 +176,6 @@ class S3BackupTest {
         proxy.acceptConnections();
         assertThrows(ExecutionException.class, new Run("spool")::join);
         assertTrue(isUploaded());
-    }
-
-    @Test
-    void idleEtcd_lastFileRepeatsTheLastChange() throws Exception {
-        var url = TestServer.peerUrl();
-        var etcd = new ProcessBuilder(
-                        Etcd.binary("etcd"),
-                        "--data-dir=" + directory.resolve("etcd"),
-                        "--listen-client-urls=" + url,
-                        "--advertise-client-urls=" + url,
-                        "--listen-peer-urls=" + TestServer.peerUrl())
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        closeLater(() -> etcd.destroyForcibly().waitFor());
-        start(Kind.MINIO);
-        tool = new ActdctlRunner(url);
-        memberProxy.redirectTo(url);
-        await(() -> tool.run("get", "k").exitCode() == 0);
-        var run = new Run("spool");
-        awaitLog("uploaded the snapshot");
-        put();
-        await(() -> run.spooled().changes().stream().anyMatch(file -> file.firstRevision() > revision));
-        run.stop();
-        try (var last = run.spooled().readLast()) {
-            assertNotNull(last.revisions().lastChange());
-        }
-        assertRestoresTheSource(1);
     }
 
     @Test
@@ -387,7 +356,7 @@ class S3BackupTest {
 
     private boolean hasLastWrite(Backup backup) {
         try (var last = backup.series().getLast().readLast()) {
-            return last != null && last.revisions().lastComplete() == revision;
+            return last != null && last.revision() == revision;
         } catch (IOException e) {
             return false; // the file was just renamed, or rclone is still receiving it
         }

@@ -4,18 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
-import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.extension.ReadLogResponse;
-import io.actd.protocol.mvcc.Event;
-import io.actd.protocol.mvcc.KeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,13 +23,11 @@ class ChangeFileTest {
 
     private BackupDirectory backup;
 
-    static WatchResponse changes(boolean fragment, long... revisions) {
-        var response = WatchResponse.newBuilder().setFragment(fragment);
-        for (long revision : revisions) {
-            var kv = KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("k")).setModRevision(revision);
-            response.addEvents(Event.newBuilder().setKv(kv));
-        }
-        return response.build();
+    /** Returns a page with the one entry that has written a revision. Its index is that revision too. */
+    private static ReadLogResponse page(long revision) {
+        var page = ReadLogResponse.newBuilder().setAfterIndex(revision - 1).setAppliedRevision(revision);
+        page.addEntriesBuilder().setTerm(1);
+        return page.build();
     }
 
     /** A file left by a killed process. It has one change in each revision, from revision 7 on. */
@@ -43,7 +35,7 @@ class ChangeFileTest {
     void write() throws IOException {
         backup = new BackupDirectory(directory);
         try (var file = BackupDirectory.createChangeFile(backup.createSeries(BEGUN), BEGUN, 7)) {
-            for (int i = 0; i < REVISIONS; i++) file.append(new ChangeRecord(1000 + i, changes(false, 7 + i)));
+            for (int i = 0; i < REVISIONS; i++) file.append(new ChangeRecord(1000 + i, page(7 + i)));
         }
     }
 
@@ -52,9 +44,7 @@ class ChangeFileTest {
     }
 
     private long lastRevision() throws IOException {
-        try (var reader = backup.series().getFirst().readLast()) {
-            return reader == null ? 0 : reader.revisions().lastComplete();
-        }
+        return backup.series().getFirst().lastRevision();
     }
 
     @Test
@@ -70,10 +60,7 @@ class ChangeFileTest {
     void fileThatIsFinishedMeanwhile_isStillRead() throws IOException {
         var listed = backup.series().getFirst();
         backup.recoverUnfinished();
-        try (var reader = listed.readLast()) {
-            assertEquals(
-                    11, java.util.Objects.requireNonNull(reader).revisions().lastComplete());
-        }
+        assertEquals(11, listed.lastRevision());
     }
 
     @Test
@@ -112,32 +99,6 @@ class ChangeFileTest {
     }
 
     @Test
-    void skippedRevision_isDetected() throws IOException {
-        var revisions = new RevisionTracker(6);
-        revisions.add(changes(false, 7, 7, 8), (change, sub) -> {});
-        assertEquals(8, revisions.lastComplete());
-        var missing = assertThrows(
-                RevisionTracker.MissingRevisionException.class,
-                () -> revisions.add(changes(false, 11), (change, sub) -> {}));
-        assertEquals("changes from revision 9 to 10 are missing", missing.getMessage());
-    }
-
-    @Test
-    void fragmentedRevision_completesWithoutDuplicates() throws IOException {
-        var revisions = new RevisionTracker(6);
-        var subs = new StringBuilder();
-        RevisionTracker.EventConsumer output =
-                (change, sub) -> subs.append(change.getKv().getModRevision() + "/" + sub + " ");
-        revisions.add(changes(true, 7, 8), output);
-        assertEquals(7, revisions.lastComplete());
-        revisions.add(WatchResponse.newBuilder().setCreated(true).build(), output); // a new watch
-        revisions.add(changes(true, 7, 8, 8), output);
-        revisions.add(changes(false, 8), output);
-        assertEquals(8, revisions.lastComplete());
-        assertEquals("7/0 8/0 8/1 8/2 ", subs.toString());
-    }
-
-    @Test
     void filesOfOneSecond_sortInTheOrderOfTheirCreation() throws IOException {
         backup.recoverUnfinished();
         for (long revision : new long[] {12, 12, 13}) {
@@ -149,24 +110,18 @@ class ChangeFileTest {
     }
 
     @Test
-    void overlappingFilesOfTwoWriters_deliverEachChangeOnce() throws IOException {
+    void overlappingFilesOfTwoWriters_areReadWithoutAGap() throws IOException {
         var series = backup.createSeries(BEGUN.plusSeconds(1));
         for (var revisions : new long[][] {{7, 8, 9}, {7}, {10}}) {
             try (var file = BackupDirectory.createChangeFile(series, BEGUN, revisions[0])) {
-                for (long revision : revisions) {
-                    var page = ReadLogResponse.newBuilder().setAfterIndex(revision - 1);
-                    page.addEntriesBuilder().setTerm(1);
-                    file.append(new ChangeRecord(0, page.build()));
-                    file.append(new ChangeRecord(0, changes(false, revision)));
-                }
+                for (long revision : revisions) file.append(new ChangeRecord(0, page(revision)));
                 file.finish(0);
             }
         }
-        var read = new ArrayList<Long>();
         try (var reader = backup.series().getLast().allChanges()) {
-            while (reader.next((event, sub) -> read.add(event.getKv().getModRevision()))) {}
+            while (reader.next()) {}
+            assertEquals(10, reader.revision());
         }
-        assertEquals(List.of(7L, 8L, 9L, 10L), read);
     }
 
     @Test

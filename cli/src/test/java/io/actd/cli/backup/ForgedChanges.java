@@ -3,9 +3,11 @@ package io.actd.cli.backup;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.protocol.api.HashKVResponse;
-import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.extension.ReadLogResponse;
+import io.actd.raft.Payload;
+import io.actd.statemachine.CommandPayload;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 
@@ -15,7 +17,7 @@ public final class ForgedChanges {
 
     /** Replaces a value in all finished files of a backup. */
     public static void replaceValue(Path backup, String from, String to) throws IOException {
-        rewrite(backup, message -> message instanceof WatchResponse response ? replaced(response, from, to) : message);
+        rewrite(backup, message -> message instanceof ReadLogResponse page ? replaced(page, from, to) : message);
     }
 
     /** Removes the server's hashes of all revisions before this one. */
@@ -26,9 +28,15 @@ public final class ForgedChanges {
                         message instanceof HashKVResponse hash && hash.getHashRevision() < revision ? null : message);
     }
 
-    /** Removes the log entries, as in a backup of a server that does not serve them. */
-    public static void removeLog(Path backup) throws IOException {
-        rewrite(backup, message -> message instanceof ReadLogResponse ? null : message);
+    /** Replaces the records of a backup that has one change file. */
+    public static void replaceAll(Path backup, Message... messages) throws IOException {
+        var series = new BackupDirectory(backup).series().getFirst();
+        var file = series.changes().getFirst();
+        Files.delete(file.path());
+        try (var forged = BackupDirectory.createChangeFile(series, file.time(), file.firstRevision())) {
+            for (var message : messages) forged.append(new ChangeRecord(System.currentTimeMillis(), message));
+            forged.finish(0);
+        }
     }
 
     /** Removes the pages of the log that contain a text. */
@@ -56,11 +64,14 @@ public final class ForgedChanges {
         }
     }
 
-    private static WatchResponse replaced(WatchResponse response, String from, String to) {
-        var changed = response.toBuilder();
-        for (var event : changed.getEventsBuilderList()) {
-            boolean same = event.getKv().getValue().toStringUtf8().equals(from);
-            if (same) event.getKvBuilder().setValue(ByteString.copyFromUtf8(to));
+    private static ReadLogResponse replaced(ReadLogResponse page, String from, String to) {
+        var changed = page.toBuilder();
+        for (var entry : changed.getEntriesBuilderList()) {
+            if (entry.getConfChange()) continue;
+            var command = CommandPayload.decode(Payload.of(entry.getPayload().toByteArray())).toBuilder();
+            if (!command.getPut().getValue().toStringUtf8().equals(from)) continue;
+            command.getPutBuilder().setValue(ByteString.copyFromUtf8(to));
+            entry.setPayload(command.build().toByteString());
         }
         return changed.build();
     }

@@ -2,7 +2,6 @@ package io.actd.persistence.mvcc;
 
 import io.actd.persistence.backend.Bucket;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.mvcc.Event;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -42,17 +41,6 @@ public final class RevisionRecords {
     /** Returns the user's key in the value of a record, which is empty for the placeholder of {@link #bumpRevision}. */
     public static byte[] userKey(byte[] value) {
         return KeyValueDecoder.key(value);
-    }
-
-    /** Encodes an event as the record that the store wrote for it; {@code sub} is its position within its revision. */
-    public static void encode(Event change, int sub, RecordConsumer records) {
-        var kv = change.getKv();
-        if (change.getType() == Event.EventType.PUT) {
-            records.accept(RevisionKeys.put(kv.getModRevision(), sub), kv.toByteArray());
-        } else {
-            var tombstone = KeyValueDecoder.tombstone(kv.getKey().toByteArray());
-            records.accept(RevisionKeys.tombstone(kv.getModRevision(), sub), tombstone);
-        }
     }
 
     /**

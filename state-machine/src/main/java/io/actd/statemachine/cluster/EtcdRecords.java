@@ -3,9 +3,7 @@ package io.actd.statemachine.cluster;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
-import io.actd.persistence.mvcc.RevisionRecords;
 import io.actd.protocol.ServerVersion;
-import io.actd.protocol.lease.Lease;
 import java.util.Arrays;
 
 /**
@@ -14,17 +12,6 @@ import java.util.Arrays;
  */
 public final class EtcdRecords {
     private EtcdRecords() {}
-
-    /** Writes the record of a lease with its full TTL remaining. */
-    public static void lease(long leaseId, long ttlSeconds, RevisionRecords.BucketWriter store) {
-        var lease = Lease.newBuilder().setID(leaseId).setTTL(ttlSeconds).build();
-        store.put(Bucket.LEASE, RecordCodec.uint64(leaseId), lease.toByteArray());
-    }
-
-    /** Decodes the lease id from a key of bucket {@code lease}. */
-    public static long leaseId(byte[] key) {
-        return RecordCodec.uint64(key);
-    }
 
     /**
      * Returns the value that etcd would store for this record. During a downgrade, etcd's cluster version is the target

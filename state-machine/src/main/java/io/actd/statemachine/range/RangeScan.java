@@ -47,15 +47,6 @@ public final class RangeScan {
         this.pages = txn.range(read.range(), read.revision(), descending);
     }
 
-    /** Returns the response without its header, for a tool that has all key-values of the range in key order, but no store. */
-    public static RangeResponse.Builder evaluate(RangeRequest request, List<KeyValue> all) {
-        var response = RangeResponse.newBuilder().setCount(all.size());
-        if (request.getCountOnly()) return response;
-        var matching = sort(request, filter(request, all));
-        return response.addAllKvs(project(request, first(limit(request), matching)))
-                .setMore(matching.size() > limit(request));
-    }
-
     /** Returns how many key-values from the start of its range a request may have to read. */
     static long fetchLimit(RangeRequest request) {
         boolean ascending = isByKey(request) && request.getSortOrder() != SortOrder.DESCEND;

@@ -78,7 +78,6 @@ class SnapshotFileFuzzTest extends FuzzTarget {
             var lastKeys = new EnumMap<Bucket, byte[]>(Bucket.class);
             store.read("", (bucket, key, value) -> {
                 assertTrue(Arrays.compareUnsigned(lastKeys.put(bucket, key), key) < 0, "keys are out of order");
-                Restorer.revision(bucket, key, value);
             });
             store.compactedRevision();
             return true;

@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeAll;
@@ -99,12 +98,8 @@ class BackupFuzzTest extends FuzzTarget {
     /** Returns nothing if the file is rejected. */
     private Optional<List<ChangeRecord>> read(boolean finished) {
         var records = new ArrayList<ChangeRecord>();
-        var nextRevision = new AtomicLong(FIRST_REVISION);
         try (var reader = new SeriesReader(backup, new ChangeFile(path, Instant.EPOCH, FIRST_REVISION, finished))) {
-            while (reader.next((event, sub) -> {
-                if (sub == 0)
-                    assertEquals(nextRevision.getAndIncrement(), event.getKv().getModRevision());
-            })) {
+            while (reader.next()) {
                 records.add(new ChangeRecord(reader.millis(), reader.message()));
                 if (reader.message() instanceof ReadLogResponse page) {
                     for (int i = 1; i <= page.getEntriesCount(); i++) AppliedLog.entry(page, page.getAfterIndex() + i);

@@ -1,10 +1,10 @@
 package io.actd.cli.actdctl;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.cli.actdutl.SnapshotVerifier;
 import io.actd.cli.backup.BackupDirectory;
 import io.actd.cli.backup.BackupSeries;
+import io.actd.cli.backup.SavedSnapshot;
 import io.actd.cli.common.CommandRunner;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.RpcException;
@@ -12,29 +12,23 @@ import io.actd.protocol.ByteSizes;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.MaintenanceGrpc;
-import io.actd.protocol.api.WatchCreateRequest;
-import io.actd.protocol.api.WatchGrpc;
-import io.actd.protocol.api.WatchRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the slow work of a {@link BackupRecorder} on a background thread, one job at a time. The snapshot job saves a
- * snapshot with the server's hash, and passes it to the destination. The compaction job fetches the server's compact
- * revision. The last step of each job runs on the recorder's thread.
+ * Takes the snapshots of a {@link BackupRecorder}, one at a time. A background thread saves the snapshot and asks the server for
+ * the hash of its revision. The recorder's thread then adds both to the series.
  */
-final class BackupJobs {
+final class BackupSnapshotter {
     private static final Duration CHUNK_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration HASH_TIMEOUT = Duration.ofMinutes(10);
-    private static final Duration COMPACTION_POLL_INTERVAL = Duration.ofMinutes(5);
     private static final Duration SHORT_RETRY_DELAY = Duration.ofSeconds(2);
     /** The retry delay after a local failure, such as a full disk or a corrupt snapshot. */
     private static final Duration LONG_RETRY_DELAY = Duration.ofMinutes(1);
@@ -45,11 +39,12 @@ final class BackupJobs {
         void append(Message message) throws IOException;
     }
 
-    /** The last step of a job, which runs on the recorder's thread. */
-    @FunctionalInterface
-    private interface Completion {
-        void complete(RecordSink records) throws IOException;
-    }
+    /** A snapshot that is complete, but still has its temporary name. The hash is null if the revision is already compacted. */
+    private record Download(
+            BackupSeries series,
+            Instant time,
+            long revision,
+            @Nullable HashKVResponse hash) {}
 
     private final RpcClient.Settings settings;
     private final BackupDirectory backup;
@@ -59,13 +54,12 @@ final class BackupJobs {
     private @Nullable BackupSeries series;
     private long firstRevision;
     private Instant snapshotDue = Instant.MAX;
-    private Instant compactionDue = Instant.MAX;
-    private @Nullable FutureTask<Completion> runningJob;
+    private @Nullable FutureTask<Download> running;
 
     /**
      * @param snapshotEvery zero to take only the first snapshot of each series
      */
-    BackupJobs(
+    BackupSnapshotter(
             RpcClient.Settings settings, BackupDestination destination, Duration snapshotEvery, Consumer<String> log) {
         this.settings = settings;
         this.destination = destination;
@@ -79,12 +73,15 @@ final class BackupJobs {
         series = newSeries;
         firstRevision = revision;
         snapshotDue = Instant.now();
-        compactionDue = snapshotDue;
     }
 
     /** Resumes a series from an earlier run, and schedules the next snapshot relative to its last one. */
     void resume(BackupSeries newSeries) {
-        begin(newSeries, newSeries.changes().getFirst().firstRevision() - 1);
+        begin(
+                newSeries,
+                newSeries.changes().isEmpty()
+                        ? 0
+                        : newSeries.changes().getFirst().firstRevision() - 1);
         if (!newSeries.snapshots().isEmpty()) {
             snapshotDue = nextAfter(newSeries.snapshots().getLast().time());
         }
@@ -94,34 +91,25 @@ final class BackupJobs {
         return snapshotEvery.isPositive() ? snapshot.plus(snapshotEvery) : Instant.MAX;
     }
 
-    /** Starts a job that is due, or runs the last step of a finished job. */
+    /** Starts a snapshot that is due, or adds a finished one to the series. */
     void poll(RecordSink records) throws IOException {
         var now = Instant.now();
-        if (runningJob == null && !now.isBefore(snapshotDue) && destination.acceptsSnapshot()) {
+        if (running == null && !now.isBefore(snapshotDue) && destination.acceptsSnapshot()) {
             snapshotDue = nextAfter(now);
             var to = Objects.requireNonNull(series);
-            begin(() -> snapshot(to, now));
-        } else if (runningJob == null && !now.isBefore(compactionDue)) {
-            compactionDue = now.plus(COMPACTION_POLL_INTERVAL);
-            begin(this::compaction);
-        } else if (runningJob != null && runningJob.isDone()) {
-            var finished = runningJob;
-            runningJob = null;
+            running = new FutureTask<>(() -> download(to, now));
+            Thread.ofPlatform().name("backup-snapshot").daemon().start(running);
+        } else if (running != null && running.isDone()) {
+            var finished = running;
+            running = null;
             complete(finished, records);
         }
     }
 
-    private void begin(Callable<Completion> job) {
-        runningJob = new FutureTask<>(job);
-        var thread = new Thread(runningJob, "backup-job");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    /** Runs the last step of a job. If the job failed, a new snapshot is tried later; changes are still saved meanwhile. */
-    private void complete(FutureTask<Completion> finished, RecordSink records) throws IOException {
+    /** If the download has failed, another one is tried later. The log is still saved meanwhile. */
+    private void complete(FutureTask<Download> finished, RecordSink records) throws IOException {
         try {
-            finished.get().complete(records);
+            add(finished.get(), records);
         } catch (ExecutionException e) {
             var cause = Objects.requireNonNullElse(e.getCause(), e);
             boolean isServer = cause instanceof RpcException;
@@ -134,14 +122,13 @@ final class BackupJobs {
         }
     }
 
-    private Completion snapshot(BackupSeries to, Instant time) throws IOException {
+    private Download download(BackupSeries to, Instant time) throws IOException {
         var part = backup.tempSnapshot();
         try (var client = new RpcClient(settings)) {
             BackupRecorder.currentHeader(client); // so that the snapshot includes all files that ended before its time
             SnapshotCommands.Save.save(client, part, CHUNK_TIMEOUT.toNanos());
             long revision = SnapshotVerifier.revision(part);
-            var hash = hash(client, revision);
-            return records -> addSnapshot(to, time, revision, hash, records);
+            return new Download(to, time, revision, hash(client, revision));
         } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(part);
             throw e;
@@ -151,47 +138,23 @@ final class BackupJobs {
     private static @Nullable HashKVResponse hash(RpcClient client, long revision) {
         try {
             var request = HashKVRequest.newBuilder().setRevision(revision).build();
-            // Before etcd 3.6, the response does not contain the revision of the hash.
-            return client.call(MaintenanceGrpc.getHashKVMethod(), request, HASH_TIMEOUT).toBuilder()
-                    .setHashRevision(revision)
-                    .build();
+            return client.call(MaintenanceGrpc.getHashKVMethod(), request, HASH_TIMEOUT);
         } catch (RpcException e) {
-            return null; // the revision is already compacted: no hash is saved
+            return null;
         }
     }
 
-    private void addSnapshot(
-            BackupSeries to, Instant time, long revision, @Nullable HashKVResponse hash, RecordSink records)
-            throws IOException {
-        if (!to.equals(series) || revision < firstRevision) {
+    private void add(Download snapshot, RecordSink records) throws IOException {
+        if (!snapshot.series.equals(series) || snapshot.revision < firstRevision) {
             // The snapshot belongs to an older series, or the server lagged behind.
             Files.delete(backup.tempSnapshot());
             snapshotDue = Instant.now().plus(SHORT_RETRY_DELAY);
             return;
         }
         long bytes = Files.size(backup.tempSnapshot());
-        var file = backup.addSnapshot(to, time, revision);
-        if (hash != null) records.append(hash);
-        log.accept("saved a snapshot of revision " + revision + ", " + ByteSizes.text(bytes));
-        destination.onSnapshot(file);
-    }
-
-    /**
-     * Fetches the compact revision: the server cancels a watch from revision 1, and reports that revision in the
-     * response.
-     */
-    private Completion compaction() {
-        var key = ByteString.copyFrom(new byte[1]);
-        var watch = WatchCreateRequest.newBuilder().setKey(key).setStartRevision(1);
-        try (var client = new RpcClient(settings);
-                var stream = client.stream(WatchGrpc.getWatchMethod())) {
-            stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build(), false);
-            while (true) {
-                var response = stream.next(SHORT_RETRY_DELAY.toNanos());
-                if (response != null && response.getCanceled()) return records -> records.append(response);
-            }
-        } catch (RpcException e) {
-            return records -> {}; // nothing is compacted
-        }
+        var file = backup.addSnapshot(snapshot.series, snapshot.time, snapshot.revision);
+        if (snapshot.hash != null) records.append(snapshot.hash);
+        log.accept("saved a snapshot of revision " + snapshot.revision + ", " + ByteSizes.text(bytes));
+        destination.onSnapshot(new SavedSnapshot(file, snapshot.time, snapshot.revision));
     }
 }
