@@ -17,7 +17,6 @@ import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.grpc.transport.RequestClassifier;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RequestSettings;
-import io.actd.requests.RoleLimits;
 import io.actd.requests.activity.ActivityListener;
 import io.actd.requests.activity.RecentActivity;
 import java.io.IOException;
@@ -106,7 +105,6 @@ public final class ApiServer {
                 config.auth(),
                 new PasswordHasher(config.auth().bcryptCost()));
         var listeners = new ArrayList<>(config.extensions().callListeners());
-        listeners.add(new RoleLimits());
         listeners.add(
                 new ActivityListener(new RecentActivity(member.state().current().clock()::nanoTime)));
         if (config.audit() != null) listeners.add(new AuditLog(config.audit()));

@@ -9,8 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.actd.grpc.auth.JwtTokenProvider;
+import io.actd.grpc.config.ApiExtensions;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.RangeRequest;
@@ -18,12 +21,14 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RangeStreamResponse;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
-import io.actd.protocol.extension.QuotaSetRequest;
-import io.actd.protocol.extension.QuotaSetResponse;
-import io.actd.protocol.extension.RoleQuota;
 import io.actd.requests.AuthConfig;
+import io.actd.requests.Call;
+import io.actd.requests.CallListener;
 import io.actd.requests.JwtClaims;
+import io.actd.requests.RpcException;
+import io.actd.requests.RpcMethod;
 import io.actd.requests.TokenProvider;
+import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Operation.Priority;
 import io.grpc.CallOptions;
@@ -128,6 +133,15 @@ class JwtVerificationTest {
     static void start(@TempDir Path dir) throws Exception {
         var config = new TestApiConfig();
         config.auth = new AuthConfig(TOKENS, false, 4);
+        var rejectsSlow = new CallListener() {
+            @Override
+            public CompletionStage<?> admit(RpcMethod<?> method, Call call) {
+                if ("slow".equals(call.userName()))
+                    throw RpcException.of(new RequestException(EtcdError.RATE_EXCEEDED, "slow is limited"));
+                return null;
+            }
+        };
+        config.extensions = new ApiExtensions(RpcMethods.with(List.of()), List.of(rejectsSlow), List.of());
         server = TestServer.start(
                 dir, config.build("3.7.1"), ApiMetrics.NONE, 0, api -> api, null, "actd.scheduler.cpus = 2");
         server.awaitFeatures();
@@ -136,12 +150,6 @@ class JwtVerificationTest {
         post("auth/role/grant", "{'name':'slow','perm':{'key':'aw=='}}");
         post("auth/user/add", "{'name':'slow','password':'secret'}");
         post("auth/user/grant", "{'user':'slow','role':'slow'}");
-        server.call(
-                "actdpb.Extension/QuotaSet",
-                QuotaSetRequest.newBuilder()
-                        .setRoleQuota(RoleQuota.newBuilder().setRole("slow").setMaxRequestsPerSecond(1))
-                        .build(),
-                QuotaSetResponse.getDefaultInstance());
         post("auth/user/add", "{'name':'root','password':'secret'}");
         post("auth/user/grant", "{'user':'root','role':'root'}");
         post("auth/enable", "{}");
@@ -206,11 +214,8 @@ class JwtVerificationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"GRPC", "GRPC_SERVER_STREAM"})
-    void newTokenForEachCall_rateOfItsUserStillApplies(Transport transport) throws Exception {
-        var responses = new StringBuilder();
-        for (int i = 0; i < 100 && responses.indexOf("is limited to") < 0; i++)
-            responses.append(call(transport, newToken("slow")));
-        assertTrue(responses.indexOf("is limited to") >= 0);
+    void newToken_listenersKnowItsUserBeforeTheyAdmitTheCall(Transport transport) throws Exception {
+        assertTrue(call(transport, newToken("slow")).contains("slow is limited"));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.actd.requests;
 
-import com.google.protobuf.ByteString;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.SpaceShortage;
 import io.actd.protocol.api.AlarmMember;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param leaderTerm the term in which this member leads; 0 if it does not
  * @param shortage null unless it is a replica that has run out of space
  * @param notReadyReason see {@link ReadApi#notReadyReason}
- * @param quotaPrefixes the prefixes that have a quota, in ascending order
  * @param clusterVersion such as {@code 3.7.0}; null until it is decided, as is {@code storageVersion}
  */
 public record MemberInfo(
@@ -30,7 +28,6 @@ public record MemberInfo(
         boolean isCorrupt,
         boolean authEnabled,
         List<AlarmMember> alarms,
-        List<ByteString> quotaPrefixes,
         @Nullable String clusterVersion,
         @Nullable String storageVersion) {
     static MemberInfo of(ReadApi member) {
@@ -48,7 +45,6 @@ public record MemberInfo(
                 state.isCorrupt(),
                 state.auth().enabled(),
                 state.alarms().active(AlarmType.NONE),
-                state.quotas().prefixes(),
                 state.members().clusterVersion(),
                 state.members().storageVersion());
     }

@@ -14,15 +14,14 @@ import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RequestHeader;
 import io.actd.requests.scheduler.LogAdmission;
 import io.actd.statemachine.CommandPayload;
+import io.actd.statemachine.Commands;
 import io.actd.statemachine.auth.AuthChecks;
-import io.actd.statemachine.deduplication.RequestFingerprint;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.Cost;
 import io.actd.statemachine.operation.Operation.Priority;
 import io.actd.statemachine.operation.Operation.Work;
 import io.actd.statemachine.operation.RequestLimits;
-import io.actd.statemachine.quota.QuotaTable;
 import io.actd.statemachine.range.DeferredResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -129,25 +128,14 @@ final class Proposer {
                             .setAuthRevision(user.authRevision()))
                     .setUnixMillis(member.state().proposalMillis());
             command.encode(built);
-            var defaults = member.state().quotas().defaults();
-            if (defaults != null) built.setQuotaDefaults(defaults);
             if ((built.hasLeaseGrant() || built.hasPutOptions())
                     && member.state().members().allows(Feature.TENANT_QUOTAS))
                 built.setClientHash(call.client().toString().hashCode());
-            var id = call.requestId();
-            if (id != null)
-                built.setClientRequestId(RequestFingerprint.of(id, asSent).toBytes());
+            member.state().prepare(built, asSent, call.requestId());
             this.entry = built.build();
             // The fields that only actd adds do not count, so that the limit admits the same requests as in etcd.
             EtcdError.REQUEST_TOO_LARGE.throwIf(entry.getSerializedSize() > limits.maxRequestBytes()
-                    && built.clearUnixMillis()
-                                    .clearClientHash()
-                                    .clearClientRequestId()
-                                    .clearPutOptions()
-                                    .clearQuotaDefaults()
-                                    .build()
-                                    .getSerializedSize()
-                            > limits.maxRequestBytes());
+                    && Commands.etcdSize(entry) > limits.maxRequestBytes());
         }
 
         /**
@@ -190,7 +178,7 @@ final class Proposer {
         /** A retry of an applied command needs nothing. Catches up first, so that no rejection is based on a stale state. */
         private void unlessRetry(Runnable reject) {
             call.awaitReadIndex(Operation.Consistency.REPLICATED, () -> {
-                if (member.state().requests().hasResult(entry)) {
+                if (member.state().hasResult(entry)) {
                     cost = Cost.LOOKUP;
                     submit();
                 } else {
@@ -200,9 +188,9 @@ final class Proposer {
         }
 
         /**
-         * The alarm stops everybody, so only a command that would otherwise succeed raises it. A bulk command or that of a
-         * tenant never does: it may fail while there is ample space for others. Nor does a replica. Any other client that sees
-         * the error also finds the alarm (spec MT-6).
+         * The alarm stops everybody, so only a command that would otherwise succeed raises it. A bulk command never does,
+         * because it may fail while there is ample space for others. Nor does a replica, or a command that an apply step exempts.
+         * Any other client that sees the error also finds the alarm (spec MT-6).
          */
         private void rejectForSpace() {
             permit.release(false, 0);
@@ -210,13 +198,9 @@ final class Proposer {
                 RequestException.throwIfError(
                         member.state().alarms().check(call.policy().blockedBy()));
                 var caller = call.checkPermissions(AuthChecks.Mode.FULL);
-                boolean ofTenant = member.state().read(state -> {
-                    var limited = QuotaTable.of(state).limit(state, entry);
-                    command.evaluate(limited, caller);
-                    return limited.commandQuota().isTenant();
-                });
+                boolean exempt = !member.state().mayRaiseAlarm(command, entry, caller);
                 EtcdError.NO_SPACE.throwIf(
-                        ofTenant || member.isReplica() || call.policy().priority() == Priority.BULK);
+                        exempt || member.isReplica() || call.policy().priority() == Priority.BULK);
                 call.after(
                         raiseAlarm(cost),
                         raised -> call.completeExceptionally(new RequestException(EtcdError.NO_SPACE)));

@@ -8,20 +8,21 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.mvcc.MassDeletes;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.WriteListener;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.raft.SnapshotMetadata;
+import io.actd.raft.invariant.Invariant;
 import io.actd.statemachine.StateMachine.Options;
 import io.actd.statemachine.alarm.AlarmTable;
 import io.actd.statemachine.auth.AuthChecks;
 import io.actd.statemachine.auth.AuthTable;
 import io.actd.statemachine.auth.SimpleTokens;
 import io.actd.statemachine.cluster.ClusterTable;
-import io.actd.statemachine.deduplication.RequestDeduplicator;
-import io.actd.statemachine.deduplication.RequestTable;
 import io.actd.statemachine.history.RevisionTimes;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.AuthInfo;
@@ -29,8 +30,7 @@ import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation.Result;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.quota.Capacity;
-import io.actd.statemachine.quota.QuotaTable;
+import io.actd.statemachine.operation.Writes;
 import io.actd.statemachine.range.ResponseHeaders;
 import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The tables of one store. {@link StateMachine} replaces it as a whole when a snapshot is installed. */
@@ -53,13 +53,11 @@ final class AppliedState implements State {
     final MvccStore store;
     final LeaseTable leases;
     final AlarmTable alarms;
-    final QuotaTable quotas;
     final ClusterTable cluster;
 
     final ConsistentIndex consistentIndex;
     final AuthTable auth;
     final RevisionTimes times;
-    final RequestDeduplicator requests;
     /** [persistent] see {@link StateMachine#isCorrupt} */
     volatile boolean corrupt;
 
@@ -71,7 +69,7 @@ final class AppliedState implements State {
     /** The tables of the extensions, in the order of the extensions. */
     final List<Table> extensionTables = new ArrayList<>();
 
-    private final List<ApplyStep> steps = new ArrayList<>();
+    final List<ApplyStep> steps = new ArrayList<>();
     private final Map<Class<?>, Object> tables = new HashMap<>();
     private final ResponseHeaders headers;
     private final Clock clock;
@@ -96,27 +94,31 @@ final class AppliedState implements State {
         this.headers = headers;
         this.clock = environment.clock();
         this.leases = LeaseTable.load(backend, options.minLeaseTtlSeconds());
-        this.store =
-                MvccStore.load(backend, environment, leases::attach); // after the leases, to which it attaches keys
+        var listeners = Stream.concat(
+                        Stream.of(new MassDeletes()),
+                        options.extensions().stream().map(StateExtension::newWriteListener))
+                .filter(Objects::nonNull)
+                .toArray(WriteListener[]::new);
+        for (var listener : listeners) tables.put(listener.getClass(), listener);
+        // The store is loaded after the leases, because it attaches its keys to them.
+        this.store = MvccStore.load(backend, environment, leases::attach, listeners);
         this.appliedRevision = store.revision();
         this.times = RevisionTimes.load(backend, store.revision());
         this.cluster = ClusterTable.load(backend, options.version());
-        var capacity = new Capacity(options.quotaBytes(), environment.memory().of(Budget.STATE));
-        this.quotas = QuotaTable.load(backend, store, capacity, cluster::allows);
         this.alarms = AlarmTable.load(backend);
         this.consistentIndex = ConsistentIndex.load(backend);
 
         this.auth = AuthTable.load(
                 backend,
                 new SimpleTokens(clock, environment.memory().of(Budget.TOKENS).limitBytes()));
-        this.requests = new RequestDeduplicator(RequestTable.load(backend, cluster::allows), store, auth, headers);
         this.corrupt = backend.get(Bucket.META, CORRUPT) != null;
-        for (var table : List.of(leases, quotas, times, cluster, alarms, auth)) tables.put(table.getClass(), table);
+        for (var table : List.of(leases, times, cluster, alarms, auth)) tables.put(table.getClass(), table);
         for (var extension : options.extensions()) {
             var table = extension.load(new StateExtension.Source(backend, this, options, environment));
+            steps.addAll(extension.applySteps());
+            if (table == null) continue;
             tables.put(table.getClass(), table);
             extensionTables.add(table);
-            steps.addAll(extension.applySteps());
         }
     }
 
@@ -143,18 +145,17 @@ final class AppliedState implements State {
      */
     Result execute(Command command, InternalRaftRequest entry) {
         var alarm = alarms.check(command.policy().blockedBy());
-        boolean hasId = !entry.getClientRequestId().isEmpty();
-        if (!hasId || alarm != EtcdError.NO_SPACE) RequestException.throwIfError(alarm); // a retry needs no space
+        // A retry needs no space, so a step may answer it during NOSPACE.
+        boolean mayBeRetry = !entry.getClientRequestId().isEmpty();
+        if (!mayBeRetry || alarm != EtcdError.NO_SPACE) RequestException.throwIfError(alarm);
         var user =
                 new AuthInfo(entry.getHeader().getUsername(), entry.getHeader().getAuthRevision());
         var caller = new AuthChecks(auth.current(), () -> user, leases, AuthChecks.Mode.FULL);
         if (auth.current().enabled()) command.authorize(caller, this);
-        var limited = quotas.limit(this, entry);
-        Supplier<Result> execution =
-                () -> applyFrom(0, entry, passed -> apply(evaluate(command, limited, passed, caller)));
-        return hasId
-                ? requests.execute(entry, alarm, limited.commandQuota().maxRequestIdBytes(), execution)
-                : execution.get();
+        return applyFrom(0, entry, passed -> {
+            RequestException.throwIfError(alarm);
+            return apply(evaluate(command, passed, caller));
+        });
     }
 
     /** Runs the steps from this position on, each around the next, and the command inside the last. */
@@ -163,8 +164,9 @@ final class AppliedState implements State {
         return steps.get(step).apply(this, entry, passed -> applyFrom(step + 1, passed, command));
     }
 
-    private Command.Effect evaluate(Command command, State limited, InternalRaftRequest entry, Permissions caller) {
-        var effect = command.evaluate(limited, caller);
+    /** Evaluates a command, and lets each step judge its effect. It only reads. */
+    Command.Effect evaluate(Command command, InternalRaftRequest entry, Permissions caller) {
+        var effect = command.evaluate(this, caller);
         for (var step : steps) effect = step.evaluate(this, entry, effect);
         return effect;
     }
@@ -182,9 +184,17 @@ final class AppliedState implements State {
         return bytes;
     }
 
-    static Result apply(Command.Effect effect) {
+    /** Runs an effect, and checks that it has not evaded the steps by leaving its writes undeclared. */
+    Result apply(Command.Effect effect) {
         try {
-            return effect.apply();
+            if (!Writes.NONE.equals(effect.writes())) return effect.apply();
+            long puts = store.operations().puts();
+            int leaseCount = leases.count();
+            var result = effect.apply();
+            long newPuts = store.operations().puts() - puts;
+            int newLeases = leases.count() - leaseCount;
+            Invariant.check(newPuts == 0 && newLeases <= 0, "effect-declares-its-writes", newPuts, newLeases);
+            return result;
         } catch (RequestException e) {
             throw new IllegalStateException("a command was rejected after it had begun to write", e);
         }

@@ -2,6 +2,7 @@ package io.actd.statemachine;
 
 import com.google.common.base.CaseFormat;
 import com.google.common.collect.Maps;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.raft.Effect;
@@ -11,8 +12,8 @@ import io.actd.statemachine.auth.RoleCommands;
 import io.actd.statemachine.auth.TokenAdd;
 import io.actd.statemachine.auth.UserCommands;
 import io.actd.statemachine.cluster.ClusterCommands;
-import io.actd.statemachine.history.Compact;
 import io.actd.statemachine.history.Undo;
+import io.actd.statemachine.kv.Compact;
 import io.actd.statemachine.kv.DeleteRange;
 import io.actd.statemachine.kv.Put;
 import io.actd.statemachine.kv.Txn;
@@ -23,10 +24,10 @@ import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.InternalCommand;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.quota.QuotaSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes the command of a log entry (spec FM-38). */
@@ -44,7 +45,36 @@ public final class Commands {
         }
     }
 
+    /** The fields of an entry, other than its command, on which the core acts. */
+    private static final Set<Integer> CORE_FIELDS = Set.of(
+            InternalRaftRequest.ID_FIELD_NUMBER,
+            InternalRaftRequest.HEADER_FIELD_NUMBER,
+            InternalRaftRequest.LEASE_GRANT_IDS_FIELD_NUMBER,
+            InternalRaftRequest.UNIX_MILLIS_FIELD_NUMBER,
+            InternalRaftRequest.CLIENT_HASH_FIELD_NUMBER,
+            InternalRaftRequest.PUT_OPTIONS_FIELD_NUMBER);
+
     private Commands() {}
+
+    /** Returns the fields of an entry, other than its command, that neither the core nor one of these extensions acts on. */
+    static List<FieldDescriptor> foreignFields(List<StateExtension> extensions) {
+        return InternalRaftRequest.getDescriptor().getFields().stream()
+                .filter(field -> field.getContainingOneof() == null && !CORE_FIELDS.contains(field.getNumber()))
+                .filter(field -> extensions.stream()
+                        .noneMatch(extension -> extension.entryFields().contains(field.getNumber())))
+                .toList();
+    }
+
+    /** Returns the size of an entry's header and command, which is the size that the entry would have in etcd. */
+    public static int etcdSize(InternalRaftRequest entry) {
+        var command = InternalRaftRequest.getDescriptor()
+                .findFieldByNumber(entry.getCommandCase().getNumber());
+        return InternalRaftRequest.newBuilder()
+                .setHeader(entry.getHeader())
+                .setField(command, entry.getField(command))
+                .build()
+                .getSerializedSize();
+    }
 
     /** Returns null if neither the core nor an extension knows the command, or if the entry has a field of a later release. */
     public static @Nullable Command decode(InternalRaftRequest entry, List<StateExtension> extensions) {
@@ -55,7 +85,6 @@ public final class Commands {
             case TXN -> new Txn(entry.getTxn(), entry.getPutOptions());
             case COMPACTION -> new Compact(entry.getCompaction());
             case UNDO -> new Undo(entry.getUndo());
-            case QUOTA_SET -> new QuotaSet(entry.getQuotaSet());
             case LEASE_GRANT ->
                 new LeaseGrant(entry.getLeaseGrant(), entry.getHeader().getID());
             case LEASE_REVOKE -> new LeaseRevoke(entry.getLeaseRevoke(), entry.getLeaseGrantIdsList());

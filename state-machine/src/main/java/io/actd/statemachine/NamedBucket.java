@@ -4,6 +4,7 @@ import io.actd.persistence.backend.Bucket;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -30,15 +31,11 @@ public record NamedBucket(Bucket bucket, String name, Content content, String lo
             .toList();
 
     /** The buckets of the tables that the state machine loads although etcd does not have them. */
-    private static final List<NamedBucket> BUILT_IN = List.of(
-            new NamedBucket(Bucket.EXTENSION_11, "quotas", Content.DATA, "prefix quotas: they are no longer enforced"),
-            new NamedBucket(
-                    Bucket.EXTENSION_12, "requests", Content.DATA, "request IDs: a retried write is applied again"),
-            new NamedBucket(
-                    Bucket.EXTENSION_13,
-                    "revision_times",
-                    Content.DATA,
-                    "the times of revisions: history can be read only by revision"));
+    private static final List<NamedBucket> BUILT_IN = List.of(new NamedBucket(
+            Bucket.EXTENSION_13,
+            "revision_times",
+            Content.DATA,
+            "the times of revisions: history can be read only by revision"));
 
     private static NamedBucket ofEtcd(Bucket bucket) {
         var content =
@@ -54,7 +51,7 @@ public record NamedBucket(Bucket bucket, String name, Content content, String lo
     public static List<NamedBucket> all(List<StateExtension> extensions) {
         return Stream.concat(
                         Stream.concat(ETCD.stream(), BUILT_IN.stream()),
-                        extensions.stream().map(StateExtension::bucket))
+                        extensions.stream().map(StateExtension::bucket).filter(Objects::nonNull))
                 .sorted(Comparator.comparing(NamedBucket::name))
                 .toList();
     }

@@ -2,18 +2,20 @@ package io.actd.statemachine;
 
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Environment;
+import io.actd.persistence.mvcc.WriteListener;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.State;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a feature adds to the replicated state: one {@link Table} in a bucket of its own, its commands, and its part in applying
+ * What a feature adds to the replicated state: a {@link Table} in a bucket of its own, its commands, and its part in applying
  * all commands. An instance has no state, because it serves every store in the process.
  *
  * <p>All members must have the same extensions, in the same order. A member refuses to open a store that has records in the
- * bucket of an extension that it lacks, and it stops at a command that none of its extensions decodes.
+ * bucket of an extension that it lacks, and it stops at an entry whose command or fields none of its extensions knows.
  */
 public interface StateExtension {
     /**
@@ -23,8 +25,10 @@ public interface StateExtension {
      */
     record Source(BufferedBackend backend, State state, StateMachine.Options options, Environment environment) {}
 
-    /** Returns the bucket in which the table keeps its records. Snapshots, backups and restores include it. */
-    NamedBucket bucket();
+    /** Returns the bucket in which the table keeps its records. Snapshots, backups and restores include it. Null if there is no table. */
+    default @Nullable NamedBucket bucket() {
+        return null;
+    }
 
     /**
      * Loads the table when a store is opened or received from the leader. {@link State#table} then finds it by its class.
@@ -32,11 +36,26 @@ public interface StateExtension {
      *
      * @throws IllegalStateException if a record is malformed
      */
-    Table load(Source source);
+    default @Nullable Table load(Source source) {
+        return null;
+    }
+
+    /**
+     * Returns a new listener for a store that is about to be loaded, or null. It sees each stored change during the load and each
+     * write afterwards, so it needs no records of its own. {@link State#table} finds it by its class.
+     */
+    default @Nullable WriteListener newWriteListener() {
+        return null;
+    }
 
     /** Returns the command of a log entry, or null if it is not a command of this extension. */
     default @Nullable Command decode(InternalRaftRequest entry) {
         return null;
+    }
+
+    /** Returns the numbers of the fields that the steps add to the entries of other commands. */
+    default Set<Integer> entryFields() {
+        return Set.of();
     }
 
     /** Returns the steps that decorate every command. The first step of the first extension is the outermost. */

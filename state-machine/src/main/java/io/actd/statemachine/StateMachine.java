@@ -1,5 +1,7 @@
 package io.actd.statemachine;
 
+import com.google.common.collect.Iterables;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Environment;
@@ -8,7 +10,9 @@ import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
+import io.actd.protocol.RequestId;
 import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.raft.Entry;
 import io.actd.raft.Membership;
 import io.actd.raft.Payload;
@@ -21,11 +25,11 @@ import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.cluster.ConfChangeEvaluator;
 import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.statemachine.cluster.V2Entry;
-import io.actd.statemachine.deduplication.RequestDeduplicator;
 import io.actd.statemachine.lease.LeaseView;
+import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.quota.QuotaTable;
 import io.actd.statemachine.range.ResponseHeaders;
 import java.util.List;
 import java.util.TreeSet;
@@ -73,6 +77,9 @@ public final class StateMachine implements AutoCloseable {
     private final Options options;
     private final ResponseHeaders headers;
 
+    /** The fields of an entry that belong to extensions which this member lacks. */
+    private final List<FieldDescriptor> foreignFields;
+
     /** Installing a snapshot replaces it. */
     private volatile AppliedState current;
 
@@ -85,6 +92,7 @@ public final class StateMachine implements AutoCloseable {
         this.environment = environment;
         this.options = options;
         this.headers = headers;
+        this.foreignFields = Commands.foreignFields(options.extensions());
         this.current = initial;
 
         initial.registerGauges(environment.memory());
@@ -209,7 +217,7 @@ public final class StateMachine implements AutoCloseable {
         if (entry == null) return ApplyResult.NONE;
         var state = current;
         var command = Commands.decode(entry, options.extensions());
-        if (command == null) {
+        if (command == null || Iterables.any(foreignFields, entry::hasField)) {
             var fields = new TreeSet<>(entry.getUnknownFields().asMap().keySet());
             for (var field : entry.getAllFields().keySet()) fields.add(field.getNumber());
             throw state.cluster.unknown("a command with the fields " + fields);
@@ -231,7 +239,7 @@ public final class StateMachine implements AutoCloseable {
         var change = ConfChanges.parse(payload.bytes());
         var state = current;
         var evaluator = new ConfChangeEvaluator(state.cluster, options.maxLearners());
-        return execute(change.getId(), 0, "", () -> AppliedState.apply(evaluator.evaluate(change, state)));
+        return execute(change.getId(), 0, "", () -> state.apply(evaluator.evaluate(change, state)));
     }
 
     /** Observes what a command does to leases, members and history, so that it need not report that. */
@@ -303,6 +311,34 @@ public final class StateMachine implements AutoCloseable {
                 : 0;
     }
 
+    /** Lets each {@link ApplyStep#prepare step} add its fields to the entry of a client's command. */
+    public void prepare(InternalRaftRequest.Builder entry, Command command, @Nullable RequestId id) {
+        var state = current;
+        for (var step : state.steps) step.prepare(state, entry, command, id);
+    }
+
+    /** Returns whether an entry is a retry that a step would answer without running its command. Blocking I/O. */
+    public boolean hasResult(InternalRaftRequest entry) {
+        return readTables(state -> state.steps.stream().anyMatch(step -> step.hasResult(state, entry)));
+    }
+
+    /**
+     * Evaluates a command for which this member has no space, and returns whether it is a reason to raise NOSPACE. Blocking I/O.
+     *
+     * @throws RequestException if the command would be rejected anyway
+     */
+    public boolean mayRaiseAlarm(Command command, InternalRaftRequest entry, Permissions caller) {
+        return readTables(state -> {
+            state.evaluate(command, entry, caller);
+            return state.steps.stream().allMatch(step -> step.mayRaiseAlarm(state, entry));
+        });
+    }
+
+    /** Returns whether this member acts on a field of {@link InternalRaftRequest} other than the command. */
+    public boolean knowsField(int number) {
+        return foreignFields.stream().noneMatch(field -> field.getNumber() == number);
+    }
+
     /** Returns the operations for hashing, copying, measuring and defragmenting the store. */
     public StoreMaintenance maintenance() {
         return new StoreMaintenance(this);
@@ -371,16 +407,6 @@ public final class StateMachine implements AutoCloseable {
     /** Returns the alarms of the current store. Do not keep the result. */
     public AlarmTable alarms() {
         return current.alarms;
-    }
-
-    /** Returns the quotas of the current store. Do not keep the result. */
-    public QuotaTable quotas() {
-        return current.quotas;
-    }
-
-    /** Returns the results that the current store keeps for retries. Do not keep the result. */
-    public RequestDeduplicator requests() {
-        return current.requests;
     }
 
     /** Returns the current users, roles and permissions. */

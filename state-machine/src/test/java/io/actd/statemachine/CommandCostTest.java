@@ -7,12 +7,7 @@ import static io.actd.statemachine.TestRequests.put;
 import static io.actd.statemachine.TestRequests.txn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.google.protobuf.ByteString;
-import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
-import io.actd.protocol.extension.Quota;
-import io.actd.protocol.extension.QuotaSetRequest;
-import io.actd.statemachine.history.Compact;
 import io.actd.statemachine.kv.DeleteRange;
 import io.actd.statemachine.kv.Put;
 import io.actd.statemachine.kv.Txn;
@@ -20,7 +15,6 @@ import io.actd.statemachine.lease.LeaseRevoke;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.Work;
-import io.actd.statemachine.quota.QuotaSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -60,19 +54,6 @@ class CommandCostTest {
                     new LeaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
             assertEquals(lease == 2 ? Work.PAGE : Work.LOOKUP, cost(revoke).work(), "lease " + lease);
         }
-    }
-
-    @Test
-    void quotaOfAPrefix_makesItsCreationAndCompactionsLong() {
-        var quota = Quota.newBuilder().setPrefix(ByteString.copyFromUtf8("a"));
-        var remove = QuotaSetRequest.newBuilder().setQuota(quota).build();
-        var create = QuotaSetRequest.newBuilder().setQuota(quota.setMaxKeys(1)).build();
-        var compact = new Compact(CompactionRequest.getDefaultInstance());
-        assertEquals(Work.LOOKUP, cost(compact).work());
-        assertEquals(Work.PAGE, cost(new QuotaSet(create)).work());
-        machine.apply(command().setQuotaSet(create));
-        assertEquals(Work.PAGE, cost(compact).work());
-        assertEquals(Work.LOOKUP, cost(new QuotaSet(remove)).work());
     }
 
     @Test

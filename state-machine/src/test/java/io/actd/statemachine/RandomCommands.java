@@ -16,17 +16,17 @@ import io.actd.statemachine.testkit.Operations;
 import java.util.SplittableRandom;
 
 /** Generates client commands from a seed. It uses few keys and leases, so that the commands interact. */
-final class RandomCommands {
+public final class RandomCommands {
     private static final int KEYS = 8;
     private static final int LEASES = 4;
 
     private final SplittableRandom random;
 
-    RandomCommands(long seed) {
+    public RandomCommands(long seed) {
         this.random = new SplittableRandom(seed);
     }
 
-    int below(int bound) {
+    public int below(int bound) {
         return random.nextInt(bound);
     }
 
@@ -35,7 +35,7 @@ final class RandomCommands {
     }
 
     /** Returns a command whose revisions are close to the store's current {@code revision}. */
-    InternalRaftRequest.Builder next(long revision) {
+    public InternalRaftRequest.Builder next(long revision) {
         var command = InternalRaftRequest.newBuilder();
         int dice = below(100);
         if (dice < 40) return command.setPut(put());

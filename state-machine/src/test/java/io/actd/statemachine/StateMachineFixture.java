@@ -65,8 +65,8 @@ public final class StateMachineFixture implements AutoCloseable {
     private final List<ApplyResult> results = new ArrayList<>();
     private StateMachine state;
 
-    public StateMachineFixture() {
-        this(OPTIONS);
+    public StateMachineFixture(StateExtension... extensions) {
+        this(OPTIONS.with(List.of(extensions)));
     }
 
     public StateMachineFixture(StateMachine.Options options) {

@@ -237,12 +237,12 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private void defragmentIfNeeded() {
         var store = state.store();
         if (store.isFragmented(state.alarms().any(AlarmType.NOSPACE) || state.exceedsQuota(1))
-                || store.reclaimableBytes() > state.quotas().maxWastedBytes()) defragment();
+                || store.reclaimableBytes() > state.store().maxWastedBytes()) defragment();
     }
 
-    /** Revoked leases and evicted results need no compaction, but a tenant could fill a small space quota with their records. */
+    /** Records such as those of revoked leases are deleted without a compaction, but a client could fill a small space quota with them. */
     private void defragmentIfWasted() {
-        long maxBytes = state.quotas().maxWastedBytes();
+        long maxBytes = state.store().maxWastedBytes();
         if (maxBytes > MAX_ENGINE_WASTE_BYTES || run != null || defragmenting) return;
         long overhead = state.store().sizeBytes() - state.store().sizeInUseBytes();
         lowestOverheadBytes = Math.min(lowestOverheadBytes, overhead);

@@ -9,6 +9,7 @@ import io.actd.cli.actdutl.Actdutl;
 import io.actd.cli.common.CommandRunner;
 import io.actd.cli.conformance.Case.Transport;
 import io.actd.cli.conformance.Server.User;
+import io.actd.extensions.requestid.RequestIdExtension;
 import io.actd.node.extension.Extensions;
 import io.actd.persistence.backend.Bucket;
 import io.actd.protocol.api.AlarmType;
@@ -113,7 +114,7 @@ class DurabilityConformanceTest {
             repeatable.put(request, reply.content());
             checkRepetition(server, request);
         }
-        return server.contents().changedSince(before).stream().anyMatch(bucket -> bucket != Bucket.EXTENSION_12);
+        return server.contents().changedSince(before).stream().anyMatch(bucket -> bucket != RequestIdExtension.BUCKET);
     }
 
     private void checkRepetition(Server member, Request request) throws Exception {

@@ -5,6 +5,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.actd.cli.conformance.Server.User;
+import io.actd.extensions.quota.QuotaExtension;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.ServerVersion;
@@ -159,7 +160,7 @@ final class Fixture {
         if (!changed.isEmpty() || alarm != preparedAlarm) {
             resetModes();
             if (changed.contains(Bucket.LEASE)) revokeSessions();
-            if (changed.contains(Bucket.KEY) || changed.contains(Bucket.EXTENSION_11)) renewKeys();
+            if (changed.contains(Bucket.KEY) || changed.contains(QuotaExtension.BUCKET)) renewKeys();
             if (changed.contains(Bucket.AUTH)) renewUser();
             if (changed.contains(Bucket.MEMBERS_REMOVED)) renewLearner();
             if (alarm != AlarmType.NONE) alarm(AlarmRequest.AlarmAction.ACTIVATE, learner, alarm);

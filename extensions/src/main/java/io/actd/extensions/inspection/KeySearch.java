@@ -3,9 +3,10 @@ package io.actd.extensions.inspection;
 import com.google.protobuf.ByteString;
 import io.actd.extensions.inspection.kubernetes.KubernetesDecoder;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.KeyCursor;
 import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.KeySlice;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.RangeSelection;
 import io.actd.persistence.mvcc.ReadTxn;
 import io.actd.protocol.extension.DecodeOptions;
 import io.actd.protocol.extension.DecodedValue;
@@ -36,20 +37,26 @@ final class KeySearch {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Candidate(byte[] key, boolean matches) {}
 
-    private final KeyCursor keys;
+    private final KeySlice.Cursor keys;
+    private final ReadTxn txn;
+    private final long revision;
     private final SearchRequest request;
     private final long limit;
     private final TextMatcher text;
     private final KubernetesDecoder decoder;
     private final SearchResponse.Builder response = SearchResponse.newBuilder();
     private final List<Candidate> candidates = new ArrayList<>();
+    private RangeSelection values = new RangeSelection();
     private long candidateBytes;
     private long responseBytes;
 
-    KeySearch(ReadTxn txn, SearchRequest request, MemoryBudgets.Reservation memory) {
+    KeySearch(MvccStore store, long revision, SearchRequest request, MemoryBudgets.Reservation memory) {
         var range = KeyRange.ofPrefix(request.getPrefix());
-        this.keys =
-                txn.keys(request.getPageToken().isEmpty() ? range : KeyRange.of(request.getPageToken(), range.end()));
+        this.keys = store.keys(
+                        request.getPageToken().isEmpty() ? range : KeyRange.of(request.getPageToken(), range.end()))
+                .ascending();
+        this.txn = store.optimisticRead(revision);
+        this.revision = revision;
         this.request = request;
         this.decoder = new KubernetesDecoder(DecodeOptions.getDefaultInstance(), memory);
         this.limit = request.getLimit() == 0 ? DEFAULT_LIMIT : Math.min(request.getLimit(), MAX_LIMIT);
@@ -67,11 +74,13 @@ final class KeySearch {
                 break;
             }
             work += KEY_WORK_BYTES + key.length;
-            if (!keys.exists()) continue;
+            var history = keys.history();
+            int position = history.find(revision);
+            if (position < 0 || history.isTombstone(position)) continue;
             boolean matches = text.occursIn(key);
             if (!matches && !request.getValues()) continue;
-            long bytes = MvccStore.MIN_KEY_COST_BYTES + (matches ? key.length : keys.recordBytes());
-            if (!matches) keys.select();
+            int bytes = MvccStore.MIN_KEY_COST_BYTES + (matches ? key.length : history.recordBytes(position));
+            if (!matches) values.add(history, position);
             candidates.add(new Candidate(key, matches));
             candidateBytes += bytes;
             work += bytes;
@@ -82,7 +91,8 @@ final class KeySearch {
 
     /** Moves the matching candidates to the response. Returns false if the page ends before the last one. */
     private boolean addCandidates() {
-        var next = keys.readSelected().iterator();
+        var next = txn.fetch(values).iterator(); // also fails if a compaction has removed keys
+        values = new RangeSelection();
         for (var candidate : candidates) {
             if (decoder.workBytes() >= MAX_DECODING_BYTES) {
                 response.setNextPageToken(ByteString.copyFrom(candidate.key));

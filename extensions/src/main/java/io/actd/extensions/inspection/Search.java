@@ -42,7 +42,7 @@ record Search(SearchRequest request) implements Query.WithWorkingMemory {
     @Override
     public Result read(State state, Permissions caller, MemoryBudgets.Reservation memory) {
         var header = state.header();
-        return Result.of(new KeySearch(state.store().optimisticRead(header.getRevision()), request, memory)
+        return Result.of(new KeySearch(state.store(), header.getRevision(), request, memory)
                 .run()
                 .setHeader(header));
     }

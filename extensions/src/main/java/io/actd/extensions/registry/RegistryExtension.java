@@ -37,7 +37,7 @@ public final class RegistryExtension implements Extension {
         var networks = checkNetworks(setup.flags());
         if (networks.isEmpty()) return;
         setup.onServing(member -> HealthChecker.start(
-                new LocalClient(member.processor()),
+                LocalClient.of(member, setup),
                 setup.flags().text("service-prefix"),
                 networks,
                 setup.environment(),
@@ -53,7 +53,7 @@ public final class RegistryExtension implements Extension {
         var dns = new DnsServer(
                 settings,
                 DnsFlags.nameServer(member.config().self().getClientURLsList()),
-                new LocalClient(member.processor()),
+                LocalClient.of(member, setup),
                 setup.environment(),
                 serving,
                 new DnsMeters(setup.metrics()));

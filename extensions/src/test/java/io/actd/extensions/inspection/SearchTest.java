@@ -15,13 +15,9 @@ import io.actd.protocol.RequestException;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.extension.SearchRequest;
 import io.actd.protocol.extension.SearchResponse;
-import io.actd.protocol.extension.UsageRequest;
-import io.actd.protocol.extension.UsageResponse;
 import io.actd.statemachine.StateMachineFixture;
-import io.actd.statemachine.quota.Usage;
 import io.actd.statemachine.testkit.Operations;
 import io.actd.testkit.StoredObjects;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -133,16 +129,14 @@ class SearchTest {
         var store = machine.state().store();
         machine.put("text", "x".repeat(1 << 20));
         for (int i = 0; i < 100; i++) machine.put(put("web" + i, "").setValue(StoredObjects.deployment(i, "web:1")));
-        new KeySearch(store.optimisticRead(store.revision()), request, memory).run();
+        new KeySearch(store, store.revision(), request, memory).run();
         assertEquals(0, replies.usedBytes());
 
         machine.put(put("pod", "").setValue(StoredObjects.podWithEmptyContainers(200_000)));
         replies.acquire(replies.limitBytes());
-        assertThrows(
-                RequestException.class,
-                () -> new KeySearch(store.optimisticRead(store.revision()), request, memory).run());
+        assertThrows(RequestException.class, () -> new KeySearch(store, store.revision(), request, memory).run());
         replies.release(replies.limitBytes());
-        new KeySearch(store.optimisticRead(store.revision()), request, memory).run();
+        new KeySearch(store, store.revision(), request, memory).run();
         assertEquals(25 * (256 << 10), replies.usedBytes(), "half of the budget, in whole steps");
     }
 
@@ -162,7 +156,8 @@ class SearchTest {
         machine.compact(3);
         machine.removeCompacted();
         assertThrows(ReadCompactedException.class, () -> new KeySearch(
-                        machine.state().store().optimisticRead(2),
+                        machine.state().store(),
+                        2,
                         search("", "a").build(),
                         MemoryBudgets.unlimited().reserve())
                 .run());
@@ -181,7 +176,7 @@ class SearchTest {
 
     @Tag("soak")
     @Test
-    void millionKeys_arePagedAndSearched() {
+    void millionKeys_areSearched() {
         for (int i = 0; i < 1_000_000; ) {
             var txn = TxnRequest.newBuilder();
             for (int end = i + 100; i < end; i++) txn.addSuccess(op(put("/flat/" + (1_000_000 + i), "")));
@@ -189,25 +184,6 @@ class SearchTest {
             machine.results().clear();
             if (i % 10_000 == 0) machine.flush();
         }
-        long start = System.nanoTime();
-        var request = UsageRequest.newBuilder()
-                .setPrefix(bytes("/flat/"))
-                .setCountOnly(true)
-                .setLimit(200);
-        long children = 0;
-        do {
-            var page = (UsageResponse) new Usage(request.build(), 0)
-                    .read(machine.state().current(), Operations.root(machine.state()))
-                    .response();
-            assertEquals(1_000_000, page.getTotal().getKeys());
-            children += page.getChildrenCount();
-            request.setPageToken(page.getNextPageToken());
-        } while (!request.getPageToken().isEmpty());
-        assertEquals(1_000_000, children);
-        System.out.println("5000 pages of Usage took " + Duration.ofNanos(System.nanoTime() - start));
-
-        start = System.nanoTime();
         assertEquals(List.of(List.of("/flat/1999999")), pages(search("/", "1999999")));
-        System.out.println("Search took " + Duration.ofNanos(System.nanoTime() - start));
     }
 }

@@ -5,7 +5,9 @@ import io.actd.extensions.console.ConsoleExtension;
 import io.actd.extensions.inspection.InspectionExtension;
 import io.actd.extensions.managed.ManagedExtension;
 import io.actd.extensions.plainhttp.PlainHttpExtension;
+import io.actd.extensions.quota.QuotaExtension;
 import io.actd.extensions.registry.RegistryExtension;
+import io.actd.extensions.requestid.RequestIdExtension;
 import io.actd.statemachine.StateExtension;
 import java.util.List;
 
@@ -13,7 +15,9 @@ import java.util.List;
 public final class Extensions {
     /** The extensions, in the order in which their listeners and apply steps run. */
     public static final List<Extension> ALL = List.of(
-            // These have replicated state.
+            // These have replicated state. Quotas must precede request IDs, whose limit they set.
+            new QuotaExtension(),
+            new RequestIdExtension(),
             new ManagedExtension(),
 
             // These observe the member and its calls.

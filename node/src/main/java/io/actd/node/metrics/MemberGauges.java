@@ -37,7 +37,6 @@ final class MemberGauges {
         registerRaftGauges();
         registerMembershipGauges();
         registerStoreGauges();
-        registerRequestIdGauges();
     }
 
     private void registerRaftGauges() {
@@ -76,20 +75,6 @@ final class MemberGauges {
         return ids.stream()
                 .filter(id -> id == member.memberId() || member.connections().isConnected(id))
                 .count();
-    }
-
-    private void registerRequestIdGauges() {
-        registerGauge("actd_request_id_table_bytes", "Size of the results that are kept for retries.", m -> m.state()
-                .requests()
-                .sizeBytes());
-        registry.counter(
-                "actd_request_id_replays_total",
-                "Retries that got the result of an earlier attempt.",
-                fromMember(m -> m.state().requests().replays()));
-        registry.counter(
-                "actd_request_id_rejections_total",
-                "Request IDs that were too old, in the future or reused.",
-                fromMember(m -> m.state().requests().rejections()));
     }
 
     private void registerStoreGauges() {

@@ -2,18 +2,15 @@ package io.actd.node.metrics;
 
 import static io.actd.persistence.identity.MemberIds.hex;
 
-import com.google.protobuf.TextFormat;
 import io.actd.actors.member.MemberApi;
 import io.actd.grpc.metrics.MetricFamily;
 import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.api.AlarmType;
-import io.actd.protocol.extension.QuotaUsage;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -34,7 +31,6 @@ record StateGauges(MetricRegistry registry) {
                         .map(alarm -> List.of(
                                 hex(alarm.getMemberID()), alarm.getAlarm().name())));
         registerPeers(member);
-        registerQuotas(member);
         registerMemory(member.memory());
     }
 
@@ -76,34 +72,6 @@ record StateGauges(MetricRegistry registry) {
     }
 
     /** A limit of 0 has no series, so ratios stay finite. */
-    private void registerQuotas(MemberApi member) {
-        var labels = List.of("prefix", "resource");
-        registry.gauges("actd_quota_used", "Keys or bytes under a prefix that has a quota.", labels, series -> {
-            forEachQuota(member, (prefix, usage) -> {
-                series.call((double) usage.getKeys(), prefix, "keys");
-                series.call((double) usage.getLiveBytes(), prefix, "bytes");
-                series.call((double) usage.getHistoryBytes(), prefix, "history_bytes");
-            });
-        });
-        registry.gauges("actd_quota_limit", "Limit of a prefix quota, in keys or bytes.", labels, series -> {
-            forEachQuota(member, (prefix, usage) -> {
-                var quota = usage.getQuota();
-                if (quota.getMaxKeys() > 0) series.call((double) quota.getMaxKeys(), prefix, "keys");
-                if (quota.getMaxBytes() > 0) series.call((double) quota.getMaxBytes(), prefix, "bytes");
-                if (usage.getHistoryLimitBytes() > 0)
-                    series.call((double) usage.getHistoryLimitBytes(), prefix, "history_bytes");
-            });
-        });
-    }
-
-    private static void forEachQuota(MemberApi member, BiConsumer<String, QuotaUsage> action) {
-        var quotas = member.state().quotas();
-        quotas.list(quotas.defaults()).forEach(usage -> {
-            var prefix = TextFormat.escapeBytes(usage.getQuota().getPrefix());
-            if (prefix.length() <= MetricFamily.MAX_LABEL_CHARS) action.accept(prefix, usage);
-        });
-    }
-
     void registerMemory(MemoryBudgets memory) {
         var labels = List.of("holder");
         registry.gauges("actd_memory_held_bytes", "Bytes currently charged to the memory budget.", labels, series -> {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.actd.actors.member.MemberApi;
 import io.actd.extensions.registry.client.LocalClient;
+import io.actd.extensions.registry.client.Tenants;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.server.Node;
 import io.actd.node.server.StartupException;
@@ -71,7 +72,7 @@ final class DnsMember implements AutoCloseable {
     }
 
     LocalClient local() {
-        return new LocalClient(Objects.requireNonNull(node).processor());
+        return new LocalClient(Objects.requireNonNull(node).processor(), () -> new Tenants(List.of()));
     }
 
     MemberApi api() {

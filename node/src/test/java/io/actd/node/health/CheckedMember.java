@@ -4,6 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import io.actd.actors.member.MemberApi;
 import io.actd.extensions.registry.client.LocalClient;
+import io.actd.extensions.registry.client.Tenants;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.server.Node;
 import io.actd.node.server.StartupException;
@@ -72,7 +73,7 @@ final class CheckedMember implements AutoCloseable {
     }
 
     LocalClient local() {
-        return new LocalClient(node.processor());
+        return new LocalClient(node.processor(), () -> new Tenants(List.of()));
     }
 
     MemberApi api() {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * tombstone 7.0. Compacting at 6 leaves {@code [5.0, 7.0 t, 9.3]}, and at 7 {@code [9.3]}. A history always starts with
  * a put.
  */
-abstract sealed class KeyHistory {
+public abstract sealed class KeyHistory {
     /** Six varints of at most ten bytes. */
     static final int MAX_PACKED_BYTES = 60;
 
@@ -36,32 +36,32 @@ abstract sealed class KeyHistory {
         }
 
         @Override
-        int size() {
+        public int size() {
             return 1;
         }
 
         @Override
-        int find(long revision) {
+        public int find(long revision) {
             return main <= revision ? 0 : -1;
         }
 
         @Override
-        long main(int position) {
+        public long main(int position) {
             return main;
         }
 
         @Override
-        int sub(int position) {
+        public int sub(int position) {
             return sub;
         }
 
         @Override
-        int recordBytes(int position) {
+        public int recordBytes(int position) {
             return recordBytes;
         }
 
         @Override
-        boolean isTombstone(int position) {
+        public boolean isTombstone(int position) {
             return false;
         }
 
@@ -76,7 +76,7 @@ abstract sealed class KeyHistory {
         }
 
         @Override
-        int liveBytes() {
+        public int liveBytes() {
             return liveBytes;
         }
 
@@ -133,12 +133,12 @@ abstract sealed class KeyHistory {
         }
 
         @Override
-        int size() {
+        public int size() {
             return size;
         }
 
         @Override
-        int find(long revision) {
+        public int find(long revision) {
             if (main(size - 1) <= revision) return size - 1;
             int low = 0;
             int high = size - 1;
@@ -164,22 +164,22 @@ abstract sealed class KeyHistory {
         }
 
         @Override
-        long main(int position) {
+        public long main(int position) {
             return word(position, 0);
         }
 
         @Override
-        int sub(int position) {
+        public int sub(int position) {
             return (int) word(position, 1) >>> 1;
         }
 
         @Override
-        int recordBytes(int position) {
+        public int recordBytes(int position) {
             return (int) (word(position, 1) >>> 32);
         }
 
         @Override
-        boolean isTombstone(int position) {
+        public boolean isTombstone(int position) {
             return (word(position, 1) & 1) != 0;
         }
 
@@ -194,7 +194,7 @@ abstract sealed class KeyHistory {
         }
 
         @Override
-        int liveBytes() {
+        public int liveBytes() {
             return liveBytes;
         }
 
@@ -239,22 +239,26 @@ abstract sealed class KeyHistory {
     /** Estimates the heap used while the history is not packed, in bytes. */
     abstract long heapBytes();
 
-    abstract int size();
+    /** Returns the number of changes. Their positions start at 0. */
+    public abstract int size();
 
     /** Returns the position of the newest change at or below {@code revision}, or -1 if there is none. */
-    abstract int find(long revision);
+    public abstract int find(long revision);
 
-    abstract long main(int position);
+    /** Returns the revision of a change. */
+    public abstract long main(int position);
 
-    abstract int sub(int position);
+    /** Returns the place of a change among those of its revision. */
+    public abstract int sub(int position);
 
     /**
      * Returns the size of the stored key-value, or 0 for a tombstone. It lets a reader size its response without
      * reading any record.
      */
-    abstract int recordBytes(int position);
+    public abstract int recordBytes(int position);
 
-    abstract boolean isTombstone(int position);
+    /** Returns whether a change is a delete. */
+    public abstract boolean isTombstone(int position);
 
     /** Returns the create revision of the newest key-value, or 0 if the newest change is a tombstone. */
     abstract long createRevision();
@@ -263,7 +267,7 @@ abstract sealed class KeyHistory {
     abstract long version();
 
     /** Returns the length of the key plus that of its newest value, or 0 if the newest change is a tombstone. */
-    abstract int liveBytes();
+    public abstract int liveBytes();
 
     abstract KeyHistory append(long newMain, long word, int newLiveBytes, long newCreateRevision, long newVersion);
 
@@ -352,7 +356,7 @@ abstract sealed class KeyHistory {
     }
 
     /** Returns true if the newest change is a put. */
-    final boolean isLive() {
+    public final boolean isLive() {
         return version() > 0;
     }
 
@@ -380,7 +384,7 @@ abstract sealed class KeyHistory {
     }
 
     /** Returns the position of the first change that a compaction at this revision keeps, or the size if it keeps none. */
-    final int firstKept(long revision) {
+    public final int firstKept(long revision) {
         int newest = find(revision);
         return newest < 0 || isTombstone(newest) ? newest + 1 : newest;
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A live view of the index keys in [from, to). It retains no old version of the index, so later changes and compactions
  * may be visible.
  */
-final class KeySlice {
+public final class KeySlice {
     private final KeyIndex index;
     private final byte[] from;
     private final byte @Nullable [] to;
@@ -28,7 +28,7 @@ final class KeySlice {
      * Counts the keys that existed at a revision, which must not be compacted. Visits only subtrees in which keys were
      * created or deleted since then.
      */
-    long count(long revision) {
+    public long count(long revision) {
         return count(ReadRevision.of(revision));
     }
 
@@ -58,7 +58,7 @@ final class KeySlice {
     }
 
     /** Returns the smallest live key, or null if there is none. Skips subtrees that have only deleted keys. */
-    byte @Nullable [] firstLiveKey() {
+    public byte @Nullable [] firstLiveKey() {
         return firstLiveKey(index.root());
     }
 
@@ -143,11 +143,13 @@ final class KeySlice {
         }
     }
 
-    Cursor ascending() {
+    /** Returns a cursor from the first key on. It also visits the keys that are deleted but not compacted yet. */
+    public Cursor ascending() {
         return new Cursor(false);
     }
 
-    Cursor descending() {
+    /** Like {@link #ascending}, from the last key on. */
+    public Cursor descending() {
         return new Cursor(true);
     }
 
@@ -155,7 +157,7 @@ final class KeySlice {
      * Iterates over the keys, starting before the first. It holds one leaf, and looks up the next one in the current
      * tree.
      */
-    final class Cursor {
+    public final class Cursor {
         private final boolean descending;
         private Leaf leaf = Leaf.EMPTY;
         private int at;
@@ -171,7 +173,7 @@ final class KeySlice {
         }
 
         /** Advances to the next key; returns false if there is none. */
-        boolean next() {
+        public boolean next() {
             if (left == 0) return enter(index.root());
             left--;
             at += descending ? -1 : 1;
@@ -200,11 +202,13 @@ final class KeySlice {
             return true;
         }
 
-        byte[] key() {
+        /** Returns the current key. The caller must not change the array. */
+        public byte[] key() {
             return leaf.key(at);
         }
 
-        KeyHistory history() {
+        /** Returns the changes of the current key. */
+        public KeyHistory history() {
             return leaf.history(at);
         }
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the writer thread may report changes. Any thread may call {@link #runs}.
  */
-public final class MassDeletes {
+public final class MassDeletes implements WriteListener {
     private static final int MIN_KEYS = 100;
     private static final int MAX_RUNS = 16;
     private static final int MAX_SAMPLES = 32;
@@ -75,19 +75,20 @@ public final class MassDeletes {
     private ByteString openFolder = ByteString.EMPTY;
     private volatile List<Run> runs = List.of();
 
-    MassDeletes() {}
-
     /** Returns up to 16 runs of at least 100 keys, oldest first. If there were more, small and old ones are omitted. */
     public List<Run> runs() {
         return runs;
     }
 
-    void onPut(ByteString key) {
+    @Override
+    public void onPut(ByteString key, int valueBytes) {
         if (open != null && key.startsWith(openFolder)) open = null;
     }
 
-    void onDelete(long revision, ByteString key) {
-        if (revision <= compactedRevision) return;
+    /** No undo restores the keys of a lease that has ended, so they do not count. */
+    @Override
+    public void onDelete(ByteString key, long revision, boolean leaseEnded) {
+        if (leaseEnded || revision <= compactedRevision) return;
         var kept = key.size() <= MAX_KEY_BYTES
                 ? key
                 : ByteString.copyFrom(key.substring(0, MAX_KEY_BYTES).toByteArray());
@@ -95,8 +96,8 @@ public final class MassDeletes {
         uncommitted = uncommitted == null ? single : uncommitted.plus(single);
     }
 
-    /** Ends a revision. */
-    void onCommit() {
+    @Override
+    public void onCommit() {
         var run = uncommitted;
         if (run == null) return;
         uncommitted = null;
@@ -124,7 +125,8 @@ public final class MassDeletes {
         runs = List.copyOf(all);
     }
 
-    void onCompacted(long revision) {
+    @Override
+    public void onCompacted(long revision) {
         compactedRevision = revision;
         if (open != null && open.afterRevision < revision) open = null;
         runs = runs.stream().filter(run -> run.afterRevision >= revision).toList();

@@ -7,17 +7,14 @@ import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.extension.UsageRequest;
-import io.actd.protocol.extension.UsageResponse;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,11 +74,9 @@ public final class MvccStore {
     final KeyValueReader records;
     final CompactionQueue compactions;
     final OpenReads openReads;
-    final MassDeletes massDeletes;
     private final OperationCounters operations = new OperationCounters();
     // Covers only bucket {@code key}, because the records of other buckets are few and small.
     final RecordStats recordStats;
-    private final RecentWrites recentWrites;
     private final Object defragmentLock = new Object();
     private volatile long reclaimedBytes;
     // Monotonic.
@@ -91,7 +86,11 @@ public final class MvccStore {
     private volatile long keyCount;
     // Writer only.
     private boolean writing;
-    private @Nullable SizeListener sizeListener;
+
+    /** Replaced as a whole, by the writer. */
+    volatile List<WriteListener> listeners;
+
+    private volatile long maxWastedBytes = Long.MAX_VALUE;
 
     private MvccStore(
             BufferedBackend backend,
@@ -102,12 +101,11 @@ public final class MvccStore {
         this.backend = backend;
         this.environment = environment;
         this.index = loaded.index();
-        this.massDeletes = loaded.massDeletes;
+        this.listeners = loaded.listeners;
         this.cache = new RecordCache(cacheBytes);
         this.records = new KeyValueReader(backend, cache);
         this.compactions = new CompactionQueue(backend);
         this.openReads = new OpenReads(environment.clock());
-        this.recentWrites = new RecentWrites(environment.clock());
         this.recordStats = new RecordStats(loaded.records(), loaded.recordBytes());
         // Only a defragmentation frees what earlier compactions and crashes have left in blob files.
         this.reclaimedBytes = -Math.max(0, backend.sizeBytes() - loaded.recordBytes());
@@ -121,22 +119,35 @@ public final class MvccStore {
         if (scheduled > finished) compactions.add(new PhysicalCompaction(this, scheduled, finished, true));
     }
 
-    /** Loads the key index from the backend (spec FM-66); the caller must resume an interrupted compaction. */
+    /**
+     * Loads the key index from the backend (spec FM-66). The caller must resume an interrupted compaction.
+     *
+     * @param listeners get the compacted revision and each stored change during the load, and all writes afterwards
+     */
     public static MvccStore load(
-            BufferedBackend backend, Environment environment, LeaseAttachmentListener leaseListener) {
+            BufferedBackend backend,
+            Environment environment,
+            LeaseAttachmentListener leaseListener,
+            WriteListener... listeners) {
         return load(
                 backend,
                 environment,
                 leaseListener,
-                environment.memory().of(MemoryBudgets.Budget.CACHE).limitBytes());
+                environment.memory().of(MemoryBudgets.Budget.CACHE).limitBytes(),
+                listeners);
     }
 
-    /** Like {@link #load(BufferedBackend, Environment, LeaseAttachmentListener)}, with the given cache size. */
+    /** Like {@link #load(BufferedBackend, Environment, LeaseAttachmentListener, WriteListener...)}, with the given cache size. */
     public static MvccStore load(
-            BufferedBackend backend, Environment environment, LeaseAttachmentListener leaseListener, long cacheBytes) {
+            BufferedBackend backend,
+            Environment environment,
+            LeaseAttachmentListener leaseListener,
+            long cacheBytes,
+            WriteListener... listeners) {
         var loader = new StoreLoader(
-                environment.memory().of(MemoryBudgets.Budget.STATE).limitBytes() / 4);
-        loader.massDeletes.onCompacted(StoreLoader.decodeRevision(backend.get(Bucket.META, CompactionQueue.SCHEDULED)));
+                environment.memory().of(MemoryBudgets.Budget.STATE).limitBytes() / 4, List.of(listeners));
+        long compacted = StoreLoader.decodeRevision(backend.get(Bucket.META, CompactionQueue.SCHEDULED));
+        for (var listener : listeners) listener.onCompacted(compacted);
         backend.forEach(Bucket.KEY, loader::add);
         return new MvccStore(backend, environment, loader, leaseListener, cacheBytes);
     }
@@ -154,11 +165,6 @@ public final class MvccStore {
     /** Returns the number of live keys. */
     public long keyCount() {
         return keyCount;
-    }
-
-    /** Returns the large deletes that no compaction has made final. */
-    public List<MassDeletes.Run> massDeletes() {
-        return massDeletes.runs();
     }
 
     /** Returns the number of revisions and tombstones that no compaction has deleted. */
@@ -331,58 +337,37 @@ public final class MvccStore {
         return history == null || at < 0 || history.isTombstone(at) ? 0 : history.main(at);
     }
 
-    /** Returns the size of one key in the latest index, which includes a write in progress. */
-    public LiveSize liveSize(ByteString key) {
-        return LiveSize.of(index.get(key.toByteArray()));
+    /** Returns the length of a key plus that of its value in the latest index, or 0 if the key is absent. */
+    public int liveBytes(ByteString key) {
+        var history = historyOf(key);
+        return history == null ? 0 : history.liveBytes();
     }
 
-    /** Like {@link #liveSize}, for each live key of a range in ascending order. */
-    public void forEachLiveSize(KeyRange range, BiConsumer<ByteString, LiveSize> action) {
-        for (var keys = index.slice(range).ascending(); keys.next(); ) {
-            var history = keys.history();
-            if (history.isLive()) action.accept(ByteString.copyFrom(keys.key()), LiveSize.of(history));
-        }
+    /** Returns the changes of a key in the latest index, which includes a write in progress; null if it has none. */
+    public @Nullable KeyHistory historyOf(ByteString key) {
+        return index.get(key.toByteArray());
     }
 
-    /**
-     * Passes the size of each key's history to {@code action}, and may omit keys that have none. The sizes do not depend on
-     * how much a compaction has removed so far. Writer thread only.
-     */
-    public void forEachHistorySize(KeyRange range, BiConsumer<ByteString, HistorySize> action) {
-        if (compactedRevision == revision) return;
-        for (var keys = index.slice(range).ascending(); keys.next(); ) {
-            var history = keys.history();
-            if (history.size() == 1 || history.main(history.size() - 1) <= compactedRevision) continue;
-            var key = ByteString.copyFrom(keys.key());
-            action.accept(key, HistorySize.of(history, key.size(), compactedRevision));
-        }
+    /** Returns a view of the keys of a range in the latest index, with their changes. What is read from it is not validated. */
+    public KeySlice keys(KeyRange range) {
+        return index.slice(range);
     }
 
-    /** Sets the listener for the following writes, or removes it. Writer thread only. */
-    public void setSizeListener(@Nullable SizeListener listener) {
-        sizeListener = listener;
+    /** Adds a listener for the following writes, unless the store has it already. Writer thread only, and not during a write. */
+    public void addListener(WriteListener listener) {
+        listeners = Stream.concat(listeners.stream(), Stream.of(listener))
+                .distinct()
+                .toList();
     }
 
-    @Nullable
-    SizeListener sizeListener() {
-        return sizeListener;
+    /** Removes a listener, if the store has it. Writer thread only, and not during a write. */
+    public void removeListener(WriteListener listener) {
+        listeners = listeners.stream().filter(other -> other != listener).toList();
     }
 
-    /**
-     * Measures a prefix from the latest index, so a key that is written meanwhile counts with its old or its new size.
-     * Returns the response without a header.
-     *
-     * @param expired polled during the scan
-     * @throws io.actd.protocol.RequestException {@link EtcdError#DEADLINE_EXCEEDED} once {@code expired} is true
-     */
-    public UsageResponse.Builder usage(UsageRequest request, BooleanSupplier expired) {
-        long compacted = compactedRevision;
-        return new UsageScan(index, request, compacted, recentWrites.window(compacted), expired).run();
-    }
-
-    /** Returns a reader for the past changes of a range. Does no I/O. */
-    public RangeHistory rangeHistory(KeyRange range) {
-        return new RangeHistory(index.slice(range), this);
+    /** Returns whether {@link #compact} takes long, because a listener visits keys. */
+    public boolean scansOnCompaction() {
+        return listeners.stream().anyMatch(WriteListener::scansOnCompaction);
     }
 
     /** Begins a write at {@code revision() + 1}. Writer thread only; at most one write may be open. */
@@ -395,7 +380,6 @@ public final class MvccStore {
     void finish(long newRevision, long addedKeys, long addedRecords, long addedBytes) {
         writing = false;
         if (newRevision == revision) return;
-        recentWrites.onWrite(revision);
         recordStats.add(addedRecords, addedBytes);
         long keys = keyCount;
         keyCount = keys + addedKeys;
@@ -435,10 +419,9 @@ public final class MvccStore {
         if (error != null) return error;
         backend.put(Bucket.META, CompactionQueue.SCHEDULED, RevisionKeys.start(atRevision));
         compactedRevision = atRevision;
-        massDeletes.onCompacted(atRevision);
         // Each compaction subsumes the earlier ones, so a full queue can drop one. The hash is then unknown.
         compactions.add(new PhysicalCompaction(this, atRevision, previous, compactions.dropLastIfFull()));
-        if (sizeListener != null) sizeListener.onCompacted();
+        for (var listener : listeners) listener.onCompacted(atRevision);
         return null;
     }
 
@@ -531,6 +514,16 @@ public final class MvccStore {
      */
     public long reclaimableBytes() {
         return recordStats.removedBytes() - reclaimedBytes;
+    }
+
+    /** Returns how much space deleted records may take before the member defragments the store. By default there is no limit. */
+    public long maxWastedBytes() {
+        return maxWastedBytes;
+    }
+
+    /** Sets {@link #maxWastedBytes}, for a feature that needs the free space to be reported accurately. */
+    public void setMaxWastedBytes(long bytes) {
+        maxWastedBytes = bytes;
     }
 
     private void reclaimInChunks(LongConsumer pause) {

@@ -109,8 +109,8 @@ public final class RangeHistory {
     private final KeySlice slice;
     private final MvccStore store;
 
-    RangeHistory(KeySlice slice, MvccStore store) {
-        this.slice = slice;
+    public RangeHistory(MvccStore store, KeyRange range) {
+        this.slice = store.keys(range);
         this.store = store;
     }
 
@@ -174,7 +174,9 @@ public final class RangeHistory {
             else {
                 long revision = found.get(events.size()).position.main;
                 event.setType(Event.EventType.DELETE)
-                        .setKv(KeyValueDecoder.deleted(event.getPrevKv().getKey(), revision));
+                        .setKv(KeyValue.newBuilder()
+                                .setKey(event.getPrevKv().getKey())
+                                .setModRevision(revision));
             }
             events.add(event.build());
         }

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The revisions and lengths of the records that a read needs, in the order of its result. */
-final class RangeSelection {
+public final class RangeSelection {
     // Element 2i is the main revision. Element 2i + 1 has the length in its upper half, and the sub revision below.
     private long[] words = new long[2];
     private int size;
@@ -19,7 +19,7 @@ final class RangeSelection {
     }
 
     /** Adds the change at this position of a key's history. */
-    void add(KeyHistory history, int at) {
+    public void add(KeyHistory history, int at) {
         if (2 * size == words.length) words = Arrays.copyOf(words, Math.max(32, 4 * size));
         long recordBytes = history.recordBytes(at);
         words[2 * size] = history.main(at);

@@ -42,11 +42,6 @@ public final class ReadTxn implements AutoCloseable {
         return new PagedRange(this, range, revision, descending);
     }
 
-    /** Returns a cursor over the keys of a range at the revision for which this transaction was opened. Reads nothing yet. */
-    public KeyCursor keys(KeyRange range) {
-        return new KeyCursor(this, range);
-    }
-
     /** Returns a key-value at the oldest revision, or null if the key is absent. Blocking I/O. */
     @Nullable
     KeyValue get(ByteString key) {
@@ -56,7 +51,7 @@ public final class ReadTxn implements AutoCloseable {
     }
 
     /** Returns the selected key-values in order. Blocking I/O. */
-    List<KeyValue> fetch(RangeSelection selection) {
+    public List<KeyValue> fetch(RangeSelection selection) {
         return validated(store.records.getAll(selection, cachedOnly));
     }
 

@@ -5,6 +5,7 @@ import io.actd.protocol.EtcdError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.List;
 
 /** Encodes and decodes revision records, for offline tools that do not open a store. */
 public final class RevisionRecords {
@@ -86,7 +87,7 @@ public final class RevisionRecords {
      */
     public static MvccStore.HashResult hashKv(Source records, long compactedRevision, long atRevision)
             throws IOException {
-        var loader = new StoreLoader(Runtime.getRuntime().maxMemory() / 8);
+        var loader = new StoreLoader(Runtime.getRuntime().maxMemory() / 8, List.of());
         records.forEach(loader::add);
         long current = Math.max(Math.max(1, loader.lastMain()), compactedRevision);
         long at = atRevision > 0 ? atRevision : current;

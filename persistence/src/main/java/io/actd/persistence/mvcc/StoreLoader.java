@@ -2,6 +2,7 @@ package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Rebuilds the key index from the records, which arrive in revision order (spec FM-66). */
@@ -9,7 +10,7 @@ final class StoreLoader {
     private final IndexBuilder index;
     // The lease of each live key that has one.
     private final PackedKeyMap leases = new PackedKeyMap();
-    final MassDeletes massDeletes = new MassDeletes();
+    final List<WriteListener> listeners;
     private long lastMain;
     private long records;
     private long recordBytes;
@@ -19,12 +20,13 @@ final class StoreLoader {
      *
      * @param sortBytes the memory for sorting keys; once it is used up, loading continues more slowly
      */
-    StoreLoader(long sortBytes) {
+    StoreLoader(long sortBytes, List<WriteListener> listeners) {
+        this.listeners = listeners;
         this.index = new IndexBuilder(sortBytes);
     }
 
     void add(byte[] recordKey, byte[] record) {
-        if (RevisionKeys.main(recordKey) != lastMain) massDeletes.onCommit();
+        if (RevisionKeys.main(recordKey) != lastMain) listeners.forEach(WriteListener::onCommit);
         lastMain = RevisionKeys.main(recordKey);
         records++;
         recordBytes += recordKey.length + record.length;
@@ -43,9 +45,11 @@ final class StoreLoader {
         long formerLease =
                 metadata.lease() != 0 || leases.size() > 0 ? leases.put(metadata.key(), metadata.lease()) : 0;
         var key = UnsafeByteOperations.unsafeWrap(metadata.key());
-        if (!RevisionKeys.isTombstone(recordKey)) massDeletes.onPut(key);
-        // A tombstone does not say why the key was deleted. If it had a lease, that has probably ended.
-        else if (formerLease == 0) massDeletes.onDelete(lastMain, key);
+        for (var listener : listeners) {
+            // A tombstone does not say why the key was deleted. If the key had a lease, that lease has probably ended.
+            if (RevisionKeys.isTombstone(recordKey)) listener.onDelete(key, lastMain, formerLease != 0);
+            else listener.onPut(key, metadata.valueBytes());
+        }
     }
 
     void drainLeases(MvccStore.LeaseAttachmentListener listener) {
@@ -54,7 +58,7 @@ final class StoreLoader {
 
     /** Builds the index. Call it once, after the last record. */
     KeyIndex index() {
-        massDeletes.onCommit();
+        listeners.forEach(WriteListener::onCommit);
         return index.build();
     }
 

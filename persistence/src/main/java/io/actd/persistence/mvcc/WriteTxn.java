@@ -26,7 +26,7 @@ public final class WriteTxn {
     private static final long MAX_BUFFERED_BYTES = 2 << 20;
 
     private final MvccStore store;
-    private final @Nullable SizeListener sizeListener;
+    private final List<WriteListener> listeners;
     private final long beginRevision;
     private final long main;
     private List<Event> events = new ArrayList<>(2);
@@ -43,7 +43,7 @@ public final class WriteTxn {
 
     WriteTxn(MvccStore store) {
         this.store = store;
-        this.sizeListener = store.sizeListener();
+        this.listeners = store.listeners;
         this.beginRevision = store.revision();
         this.main = beginRevision + 1;
     }
@@ -81,15 +81,11 @@ public final class WriteTxn {
     public KeyValue put(ByteString key, ByteString value, long lease) {
         checkOpen();
         puts++;
-        store.massDeletes.onPut(key);
+        for (var listener : listeners) listener.onPut(key, value.size());
         putBytes += (long) key.size() + value.size();
         var indexKey = key.toByteArray();
         int sub = nextSub++;
         int liveBytes = key.size() + value.size();
-        if (sizeListener != null) {
-            var before = store.index.get(indexKey);
-            sizeListener.onChange(key, LiveSize.of(before), LiveSize.ofKey(liveBytes), HistorySize.ofLive(before));
-        }
         var history =
                 store.index.put(indexKey, main, sub, KeyValueDecoder.baseBytes(key, value, main, lease), liveBytes);
         if (history.version() == 1) addedKeys++;
@@ -119,7 +115,7 @@ public final class WriteTxn {
         else events.add(Event.newBuilder().setType(type).setKv(kv).build());
     }
 
-    /** Declares that this write deletes the keys of a lease that ends. No undo restores them, so they are not a mass delete. */
+    /** Tells the listeners that this write deletes the keys of a lease that ends. */
     public void markAsLeaseRevocation() {
         revokesLease = true;
     }
@@ -139,14 +135,9 @@ public final class WriteTxn {
             var indexKey = keys.key();
             var key = ByteString.copyFrom(indexKey);
             int sub = nextSub++;
-            if (sizeListener != null) {
-                var live = keys.history();
-                var added = HistorySize.ofLive(live).plus(HistorySize.ofTombstone(key.size()));
-                sizeListener.onChange(key, LiveSize.of(live), LiveSize.ZERO, added);
-            }
+            for (var listener : listeners) listener.onDelete(key, main, revokesLease);
             store.index.delete(indexKey, main, sub);
             addedKeys--;
-            if (!revokesLease) store.massDeletes.onDelete(main, key);
             add(
                     RevisionKeys.tombstone(main, sub),
                     KeyValueDecoder.tombstone(indexKey),
@@ -170,8 +161,7 @@ public final class WriteTxn {
         checkOpen();
         committed = true;
         store.operations().recordTxn(ranges, puts, deletes, putBytes);
-        if (sizeListener != null) sizeListener.onCommit();
-        store.massDeletes.onCommit();
+        for (var listener : listeners) listener.onCommit();
         store.finish(ownRevision(), addedKeys, nextSub, addedBytes);
         return ownRevision();
     }

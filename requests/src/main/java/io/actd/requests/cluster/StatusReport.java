@@ -6,6 +6,7 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.RequestId;
 import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.extension.ClusterStatusRequest;
@@ -71,8 +72,9 @@ public interface StatusReport extends Procedure {
                     .setIsLearner(call.member().isLearner())
                     .setDowngradeInfo(state.members().downgradeInfo());
             var storage = state.members().storageVersion();
-            if (storage != null)
-                response.setStorageVersion(storage + (asksForRequestIds ? RequestId.SUPPORTED_SUFFIX : ""));
+            boolean confirms =
+                    asksForRequestIds && state.knowsField(InternalRaftRequest.CLIENT_REQUEST_ID_FIELD_NUMBER);
+            if (storage != null) response.setStorageVersion(storage + (confirms ? RequestId.SUPPORTED_SUFFIX : ""));
             if (!raft.hasLeader()) response.addErrors(EtcdError.NO_LEADER.text());
             var error = call.member().serviceError();
             if (error != null) response.addErrors(error.text());

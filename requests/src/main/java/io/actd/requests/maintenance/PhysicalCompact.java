@@ -6,7 +6,7 @@ import io.actd.protocol.api.CompactionRequest;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
 import io.actd.requests.RpcException;
-import io.actd.statemachine.history.Compact;
+import io.actd.statemachine.kv.Compact;
 import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
 import java.util.concurrent.CompletableFuture;

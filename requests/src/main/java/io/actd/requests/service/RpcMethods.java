@@ -51,14 +51,11 @@ import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ClientActivityRequest;
 import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.DiagnoseRequest;
-import io.actd.protocol.extension.QuotaListRequest;
-import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.RevisionAtRequest;
 import io.actd.protocol.extension.StatusAuthenticateRequest;
 import io.actd.protocol.extension.TransferLeadershipRequest;
 import io.actd.protocol.extension.UndoRequest;
-import io.actd.protocol.extension.UsageRequest;
 import io.actd.protocol.lock.LockRequest;
 import io.actd.protocol.lock.UnlockRequest;
 import io.actd.requests.Caller;
@@ -101,9 +98,6 @@ import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.lease.LeaseRevoke;
 import io.actd.statemachine.operation.Operation;
-import io.actd.statemachine.quota.QuotaList;
-import io.actd.statemachine.quota.QuotaSet;
-import io.actd.statemachine.quota.Usage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -186,18 +180,10 @@ public final class RpcMethods {
         add("Leader", LeaderRequest.getDefaultInstance(), request -> new ElectionLeader(request, true));
         add("Observe", LeaderRequest.getDefaultInstance(), Observe::new);
 
-        add(RpcMethod.forCaller(
-                "Usage",
-                UsageRequest.getDefaultInstance(),
-                (request, caller) -> new Usage(request, caller.deadlineNanos())));
         add(
                 "TransferLeadership",
                 TransferLeadershipRequest.getDefaultInstance(),
                 ClusterChange.TransferLeadership::new);
-        add(RpcMethod.of("QuotaSet", QuotaSetRequest.getDefaultInstance(), QuotaSet::new)
-                .at("/v3/actd/quota/set"));
-        add(RpcMethod.of("QuotaList", QuotaListRequest.getDefaultInstance(), QuotaList::new)
-                .at("/v3/actd/quota/list"));
         add("RevisionAt", RevisionAtRequest.getDefaultInstance(), RevisionAt::new);
         add("Changes", ChangesRequest.getDefaultInstance(), Changes::new);
         add(RpcMethod.forCaller(

@@ -2,6 +2,7 @@ package io.actd.statemachine.history;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.RangeHistory;
 import io.actd.persistence.mvcc.RangeHistory.Position;
 import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.protocol.EtcdError;
@@ -71,7 +72,7 @@ public record Changes(ChangesRequest request) implements Query {
         }
         EtcdError.COMPACTED.throwIf(after.compareTo(Position.endOf(compacted)) < 0);
 
-        var history = state.store().rangeHistory(KeyRange.of(request.getKey(), request.getRangeEnd()));
+        var history = new RangeHistory(state.store(), KeyRange.of(request.getKey(), request.getRangeEnd()));
         int limit = limit(request.getLimit());
         var page = request.getByRevision()
                 ? history.revisions(

@@ -17,7 +17,7 @@ import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.quota.QuotaCheck;
+import io.actd.statemachine.operation.Writes;
 import java.util.LinkedHashSet;
 
 /**
@@ -63,24 +63,20 @@ public record Undo(UndoRequest request) implements Command {
         var plan = new UndoPlan(request, state, state.store().revision());
         plan.check();
         var usedLeases = new LinkedHashSet<Long>();
-        var quotas = new QuotaCheck(state);
         var response = plan.forEach(change -> {
             var kv = change.getKv();
             if (kv.getLease() != 0) usedLeases.add(kv.getLease());
-            if (change.getType() == Event.EventType.DELETE) quotas.delete(kv.getKey());
-            else quotas.put(kv.getKey(), kv.getValue().size());
         });
         usedLeases.forEach(caller::requireLeaseWrite);
         long puts = response.getCreated() + response.getUpdated();
         // An undo that only deletes is a way out of NOSPACE, like any other delete.
         EtcdError.NO_SPACE.throwIf(puts > 0 && AlarmTable.of(state).any(AlarmType.NOSPACE));
-        quotas.check();
-        return () -> {
+        return Effect.writing(new Writes.Events(plan::forEach), () -> {
             var txn = state.store().write();
             if (puts + response.getDeleted() > 0) plan.forEach(change -> write(change, txn, LeaseTable.of(state)));
             var events = RevisionEvents.commit(txn);
             return new Result(response.setHeader(state.header()).build(), null, events);
-        };
+        });
     }
 
     private static void write(Event change, WriteTxn txn, LeaseTable leases) {

@@ -36,7 +36,7 @@ final class UndoPlan {
         this.store = state.store();
         this.leases = LeaseTable.of(state);
         this.revision = revision;
-        this.history = store.rangeHistory(KeyRange.of(request.getKey(), request.getRangeEnd()));
+        this.history = new RangeHistory(store, KeyRange.of(request.getKey(), request.getRangeEnd()));
     }
 
     /** Returns the extent of the undo, or throws {@link RequestException} if it is not possible. Reads only the index. */

@@ -98,8 +98,7 @@ public record UndoPreview(UndoRequest request, long deadlineNanos) implements Qu
     private UndoResponse.Step previewStep(ByteString key, State state, long revision, FirstEvents events) {
         var step = UndoResponse.Step.newBuilder().setKey(key);
         var part = request.toBuilder().setKey(key);
-        var next = state.store()
-                .rangeHistory(KeyRange.of(key, request.getRangeEnd()))
+        var next = new RangeHistory(state.store(), KeyRange.of(key, request.getRangeEnd()))
                 .splitKey(request.getToRevision(), revision, STEP_KEYS, STEP_BYTES, STEP_RANGE_KEYS);
         if (next != null) {
             step.setNextKey(next);

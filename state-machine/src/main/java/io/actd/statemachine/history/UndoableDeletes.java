@@ -19,7 +19,7 @@ public final class UndoableDeletes {
     /** Returns the deletes whose keys have not come back, oldest first. */
     public static List<MassDelete> of(State state, Permissions reader) {
         var store = state.store();
-        return store.massDeletes().stream()
+        return state.table(MassDeletes.class).runs().stream()
                 .filter(run -> run.keys() >= Math.min(MANY_KEYS, (run.keys() + store.keyCount()) / 10))
                 .filter(run -> !exists(run.lastKey(), store)
                         || !run.sampleKeys().stream().allMatch(key -> exists(key, store)))

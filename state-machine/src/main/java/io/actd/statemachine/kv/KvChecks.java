@@ -9,19 +9,21 @@ import io.actd.protocol.api.RequestOp;
 import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.quota.QuotaCheck;
-import io.actd.statemachine.quota.QuotaTable;
+import io.actd.statemachine.operation.Writes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Checks operations against the state before them, so that they cannot fail once they have started to run (spec TX-8). */
 final class KvChecks {
     private KvChecks() {}
 
-    /** @param ops in the order in which they would run, without nested transactions */
-    static void check(State state, TxnReadView before, List<RequestOp> ops, PutOptions options) {
+    /**
+     * Returns what the operations will write.
+     *
+     * @param ops in the order in which they would run, without nested transactions
+     */
+    static Writes check(State state, TxnReadView before, List<RequestOp> ops, PutOptions options) {
         var leases = LeaseTable.of(state);
         if (KvWriter.isSet(options)) checkOptions(leases, before, ops, options);
         boolean hasPuts = false;
@@ -40,15 +42,9 @@ final class KvChecks {
             hasIgnoreFlags |= needsPrevious(put);
         }
         if (hasIgnoreFlags) checkDeletedEarlier(ops);
-        if (!hasPuts || QuotaTable.of(state).isEmpty()) return;
-        new QuotaCheck(state).check(ops);
-        if (options.getTtlSeconds() > 0)
-            leases.checkQuota(
-                    state.commandQuota(),
-                    ops.stream()
-                            .filter(RequestOp::hasRequestPut)
-                            .map(op -> op.getRequestPut().getKey())
-                            .collect(Collectors.toSet()));
+        return hasPuts
+                ? new Writes.Operations(ops, options.getTtlSeconds() > 0 ? options.getLeaseId() : 0)
+                : Writes.NONE;
     }
 
     static boolean needsPrevious(PutRequest put) {

@@ -81,12 +81,7 @@ final class KvWriter {
         long lease = previous != null && request.getIgnoreLease() ? previous.getLease() : request.getLease();
         if (options.getTtlSeconds() > 0) {
             lease = options.getLeaseId();
-            if (!leases.exists(lease))
-                leases.grant(
-                        lease,
-                        options.getTtlSeconds(),
-                        lease,
-                        state.commandQuota().tenantId());
+            if (!leases.exists(lease)) leases.grant(lease, options.getTtlSeconds(), lease);
         }
         reads.add(request.getPrevKv() ? Read.previous(key, ByteString.EMPTY, txn.position()) : null); // spec P-4
         txn.put(key, value, lease);

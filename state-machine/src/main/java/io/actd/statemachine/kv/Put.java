@@ -9,6 +9,7 @@ import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RequestOp;
+import io.actd.raft.Effect;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
@@ -64,8 +65,7 @@ public record Put(PutRequest request, PutOptions options) implements Command {
 
     /** A put that keeps the value stores it again. */
     static long spaceBytes(PutRequest put, State state) {
-        if (put.getIgnoreValue())
-            return OVERHEAD_BYTES + state.store().liveSize(put.getKey()).bytes();
+        if (put.getIgnoreValue()) return OVERHEAD_BYTES + state.store().liveBytes(put.getKey());
         return OVERHEAD_BYTES + put.getKey().size() + put.getValue().size();
     }
 
@@ -77,16 +77,16 @@ public record Put(PutRequest request, PutOptions options) implements Command {
     @Override
     public Effect evaluate(State state, Permissions caller) {
         var put = withFinalKey(state);
-        KvChecks.check(
+        var writes = KvChecks.check(
                 state,
                 new TxnReadView(state.store()),
                 List.of(RequestOp.newBuilder().setRequestPut(put).build()),
                 options);
-        return () -> {
+        return Effect.writing(writes, () -> {
             var writer = new KvWriter(state, options);
             writer.put(put);
             return writer.commit(PutResponse.newBuilder()::setHeader);
-        };
+        });
     }
 
     private PutRequest withFinalKey(State state) {

@@ -10,6 +10,7 @@ import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.raft.Effect;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
@@ -123,12 +124,12 @@ public record Txn(TxnRequest request, PutOptions options) implements Command {
     public Effect evaluate(State state, Permissions caller) {
         var before = new TxnReadView(state.store());
         var path = TxnPath.choose(before, withFinalKeys(before.revision() + 1));
-        KvChecks.check(state, before, path.leaves(), options);
-        return () -> {
+        var writes = KvChecks.check(state, before, path.leaves(), options);
+        return Effect.writing(writes, () -> {
             var writer = new KvWriter(state, options);
             writer.txn.countRanges(before.reads());
             return writer.commit(path.execute(writer::execute)::setHeader);
-        };
+        });
     }
 
     private TxnRequest withFinalKeys(long revision) {

@@ -4,12 +4,14 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrantResponse;
+import io.actd.raft.Effect;
 import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
-import java.util.Set;
+import io.actd.statemachine.operation.Writes;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
@@ -55,22 +57,17 @@ public record LeaseGrant(LeaseGrantRequest request, long requestId) implements C
         EtcdError.LEASE_NOT_FOUND.throwIf(leaseId == 0);
         EtcdError.LEASE_TTL_TOO_LARGE.throwIf(request.getTTL() > MAX_TTL_SECONDS);
         EtcdError.LEASE_EXISTS.throwIf(leases.exists(leaseId));
-        leases.checkQuota(state.commandQuota(), Set.of());
         // Before the cluster has a version of actd, the entry may be etcd's, whose proposer has not raised the TTL.
         boolean ofActd = ClusterTable.of(state).allows(Feature.EXTENSIONS);
         long ttlSeconds = Math.max(ofActd ? 1 : leases.localMinTtlSeconds, request.getTTL());
-        return () -> {
+        return Effect.writing(new Writes.Operations(List.of(), leaseId), () -> {
             // A grant ID that equals the lease ID would mark the lease as implicit.
-            leases.grant(
-                    leaseId,
-                    ttlSeconds,
-                    ofActd && requestId != leaseId ? requestId : 0,
-                    state.commandQuota().tenantId());
+            leases.grant(leaseId, ttlSeconds, ofActd && requestId != leaseId ? requestId : 0);
             return Result.of(LeaseGrantResponse.newBuilder()
                     .setHeader(state.header())
                     .setID(leaseId)
                     .setTTL(ttlSeconds));
-        };
+        });
     }
 
     @Override

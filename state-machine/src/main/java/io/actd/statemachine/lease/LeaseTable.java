@@ -1,24 +1,20 @@
 package io.actd.statemachine.lease;
 
-import com.google.common.collect.Iterables;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.mvcc.PackedKeyMap;
-import io.actd.protocol.EtcdError;
 import io.actd.protocol.extension.LeaseInfo;
 import io.actd.protocol.lease.Lease;
 import io.actd.statemachine.operation.Command;
-import io.actd.statemachine.operation.CommandQuota;
 import io.actd.statemachine.operation.State;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,7 +33,7 @@ public final class LeaseTable implements LeaseView {
 
     private final BufferedBackend backend;
     private final ConcurrentMap<Long, LeaseInfo> leases = new ConcurrentHashMap<>();
-    private final ConcurrentMap<Long, Long> countByTenant = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Long, Long> countByOwner = new ConcurrentHashMap<>();
     /** The lease of each key that has one (spec L-9). */
     private final PackedKeyMap leaseByKey = new PackedKeyMap();
     /** The reverse index: a set of lease IDs, each followed by a key. */
@@ -134,32 +130,31 @@ public final class LeaseTable implements LeaseView {
         return leases.containsKey(leaseId);
     }
 
-    /**
-     * Throws {@link RequestException} unless the user of a command may have another lease.
-     *
-     * @param movedKeys the keys that the new lease gets. If one of the user's implicit leases ends by that, it is only replaced
-     */
-    public void checkQuota(CommandQuota quota, Set<ByteString> movedKeys) {
-        if (!quota.isTenant() || countByTenant.getOrDefault(quota.tenantId(), 0L) < quota.maxLeases()) return;
-        boolean replaces = movedKeys.stream()
-                .map(key -> find(leaseByKey.get(key.toByteArray())))
-                .filter(Objects::nonNull)
-                .distinct()
-                .anyMatch(old -> old.isImplicit()
-                        && old.tenantId() == quota.tenantId()
-                        && Iterables.all(keysOf(old.leaseId()), movedKeys::contains));
-        EtcdError.QUOTA_EXCEEDED.throwIf(
-                !replaces, "user \"" + quota.user() + "\" is limited to " + quota.maxLeases() + " leases");
+    /** Returns the lease to which a key is attached, or null if there is none. */
+    public @Nullable LeaseInfo leaseOf(ByteString key) {
+        return find(leaseByKey.get(key.toByteArray()));
     }
 
-    private void charge(long tenantId, long count) {
-        if (tenantId != 0 && countByTenant.merge(tenantId, count, Long::sum) == 0) countByTenant.remove(tenantId);
-    }
-
-    public void grant(long leaseId, long ttlSeconds, long grantId, long tenantId) {
-        store(new LeaseInfo(leaseId, ttlSeconds, 0, grantId, tenantId));
-        charge(tenantId, 1);
+    /** Creates a lease without an owner. */
+    public void grant(long leaseId, long ttlSeconds, long grantId) {
+        store(new LeaseInfo(leaseId, ttlSeconds, 0, grantId));
         changes.add(new LeaseChange.Granted(leaseId, ttlSeconds, grantId));
+    }
+
+    /** Gives a lease that was just granted an owner, against whom it counts until it ends. */
+    public void setOwner(long leaseId, long ownerId) {
+        var lease = Objects.requireNonNull(leases.get(leaseId));
+        store(new LeaseInfo(leaseId, lease.ttlSeconds(), lease.remainingSeconds(), lease.grantId(), ownerId));
+        charge(ownerId, 1);
+    }
+
+    /** Returns the number of leases that have this owner. */
+    public long countOwnedBy(long ownerId) {
+        return countByOwner.getOrDefault(ownerId, 0L);
+    }
+
+    private void charge(long ownerId, long count) {
+        if (ownerId != 0 && countByOwner.merge(ownerId, count, Long::sum) == 0) countByOwner.remove(ownerId);
     }
 
     /**
@@ -174,13 +169,13 @@ public final class LeaseTable implements LeaseView {
     /** Records the remaining TTL of an existing lease, or clears it if it is 0 (spec L-7). */
     void checkpoint(long leaseId, long remainingSeconds) {
         var lease = Objects.requireNonNull(leases.get(leaseId));
-        store(new LeaseInfo(leaseId, lease.ttlSeconds(), remainingSeconds, lease.grantId(), lease.tenantId()));
+        store(new LeaseInfo(leaseId, lease.ttlSeconds(), remainingSeconds, lease.grantId(), lease.ownerId()));
         changes.add(new LeaseChange.Checkpointed(leaseId, remainingSeconds));
     }
 
     /** Removes a lease whose keys are already deleted. */
     void remove(long leaseId) {
-        charge(Objects.requireNonNull(leases.remove(leaseId)).tenantId(), -1);
+        charge(Objects.requireNonNull(leases.remove(leaseId)).ownerId(), -1);
         changes.add(new LeaseChange.Revoked(leaseId));
         backend.delete(Bucket.LEASE, RecordCodec.uint64(leaseId));
     }
@@ -233,7 +228,7 @@ public final class LeaseTable implements LeaseView {
                 .setTTL(lease.ttlSeconds())
                 .setRemainingTTL(lease.remainingSeconds())
                 .setGrantId(lease.grantId())
-                .setTenantId(lease.tenantId())
+                .setTenantId(lease.ownerId())
                 .build();
         backend.put(Bucket.LEASE, RecordCodec.uint64(lease.leaseId()), record.toByteArray());
     }

@@ -12,9 +12,9 @@ public interface LeaseView {
      * @param ttlSeconds the granted TTL
      * @param remainingSeconds the remaining TTL at the last checkpoint, 0 if there is none (spec L-7)
      * @param grantId distinguishes this lease from an earlier one with the same ID; 0 if it was granted without one
-     * @param tenantId identifies the user whose quota it counts against; 0 for none
+     * @param ownerId see {@link LeaseTable#setOwner}; 0 for none
      */
-    record LeaseInfo(long leaseId, long ttlSeconds, long remainingSeconds, long grantId, long tenantId) {
+    record LeaseInfo(long leaseId, long ttlSeconds, long remainingSeconds, long grantId, long ownerId) {
         /** Creates a lease that counts against no quota. */
         public LeaseInfo(long leaseId, long ttlSeconds, long remainingSeconds, long grantId) {
             this(leaseId, ttlSeconds, remainingSeconds, grantId, 0);

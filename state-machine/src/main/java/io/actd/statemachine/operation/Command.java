@@ -17,6 +17,26 @@ public interface Command extends Operation {
     @FunctionalInterface
     interface Effect {
         Result apply();
+
+        /** Returns the keys and leases that {@link #apply} adds. */
+        default Writes writes() {
+            return Writes.NONE;
+        }
+
+        /** Returns an effect that puts keys or grants a lease. */
+        static Effect writing(Writes writes, Effect effect) {
+            return new Effect() {
+                @Override
+                public Result apply() {
+                    return effect.apply();
+                }
+
+                @Override
+                public Writes writes() {
+                    return writes;
+                }
+            };
+        }
     }
 
     /**

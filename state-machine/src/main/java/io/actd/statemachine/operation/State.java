@@ -18,11 +18,6 @@ public interface State {
     /** Returns the member's clock, which a command must not read. */
     Clock clock();
 
-    /** Returns the limits of the command that is evaluated on this state. */
-    default CommandQuota commandQuota() {
-        return CommandQuota.NONE;
-    }
-
     /** Returns a response header with this revision (spec H-1). */
     ResponseHeader header(long revision);
 

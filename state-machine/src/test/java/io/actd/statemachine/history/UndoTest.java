@@ -18,8 +18,6 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.CompactionRequest;
-import io.actd.protocol.extension.Quota;
-import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
 import io.actd.statemachine.ApplyResult;
@@ -126,17 +124,6 @@ class UndoTest {
         assertEquals(List.of(0L, 1L, 1L, 1L), counts(undo(to)));
         assertEquals(List.of(bytes("kept")), keysOf(machine.state().leases(), 1));
         assertEquals(List.of("kept=v"), content(0));
-    }
-
-    @Test
-    void prefixQuota_judgesTheNetEffect() {
-        for (var key : List.of("k1", "k2")) machine.put(key, "v");
-        machine.delete(delete("k1", "k3"));
-        machine.put("k3", "v");
-        var quota = Quota.newBuilder().setPrefix(bytes("k")).setMaxKeys(1);
-        machine.apply(command().setQuotaSet(QuotaSetRequest.newBuilder().setQuota(quota)));
-        assertEquals(EtcdError.QUOTA_EXCEEDED, errorOf(undo(3, 5)));
-        assertEquals(List.of(1L, 0L, 1L, 0L), counts(undo(2)));
     }
 
     private void raise(AlarmType type) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.actd.extensions.quota.QuotaList;
 import io.actd.node.flag.FlagValues;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.Outcome;
@@ -25,7 +26,6 @@ import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.alarm.AlarmList;
 import io.actd.statemachine.auth.AuthChecks;
 import io.actd.statemachine.auth.AuthQuery;
-import io.actd.statemachine.deduplication.RequestFingerprint;
 import io.actd.statemachine.kv.Range;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Command;
@@ -33,7 +33,6 @@ import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Query;
 import io.actd.statemachine.operation.RequestLimits;
-import io.actd.statemachine.quota.QuotaList;
 import io.actd.statemachine.testkit.Operations;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -149,11 +148,7 @@ public abstract class RequestFuzzTarget extends FuzzTarget {
         var entry = InternalRaftRequest.newBuilder().setUnixMillis(SampleState.MILLIS + 1000 * index);
         entry.getHeaderBuilder().setID(index).setUsername(user.user()).setAuthRevision(user.authRevision());
         command.withLease(() -> index, state.minLeaseTtlSeconds()).encode(entry);
-        var defaults = state.quotas().defaults();
-        if (defaults != null) entry.setQuotaDefaults(defaults);
-        if (withId)
-            entry.setClientRequestId(RequestFingerprint.of(RequestId.parse(SampleState.MILLIS + "-a"), command)
-                    .toBytes());
+        state.prepare(entry, command, withId ? RequestId.parse(SampleState.MILLIS + "-a") : null);
         var before = contents(state);
         var result = SampleState.apply(state, Payload.of(entry.build().toByteArray()));
         if (result.outcome() instanceof Outcome.Failure)

@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerNetwork;
+import io.actd.extensions.quota.QuotaTable;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.server.HostProcess;
 import io.actd.node.server.Node;
@@ -86,8 +87,10 @@ public final class EmbeddedServer {
                 .toList();
         return members + " " + state.alarms().any(AlarmType.NOSPACE) + " "
                 + state.alarms().any(AlarmType.CORRUPT) + " " + state.auth().enabled() + " "
-                + state.quotas().list(null).stream().map(QuotaUsage::getQuota).toList() + " "
-                + state.quotas().roles();
+                + QuotaTable.of(state.current()).list(null).stream()
+                        .map(QuotaUsage::getQuota)
+                        .toList() + " "
+                + QuotaTable.of(state.current()).roles();
     }
 
     /** With {@code true}, drops all messages from and to other members; with {@code false}, stops doing so. */

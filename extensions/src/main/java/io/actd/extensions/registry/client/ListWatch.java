@@ -6,7 +6,6 @@ import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
-import io.actd.requests.MemberInfo;
 import io.actd.requests.RpcException;
 import java.time.Duration;
 import java.util.List;
@@ -92,19 +91,22 @@ public record ListWatch(LocalClient client, List<ByteString> prefixes, boolean l
     }
 
     private Source<Update, ?> from(long revision) {
-        var listed = client.processor().info();
+        int storeId = client.processor().info().storeId();
+        var tenants = client.tenants().get();
+        BooleanSupplier isCurrent = () -> client.processor().info().storeId() == storeId
+                && client.tenants().get().equals(tenants);
         var lists = Source.from(prefixes).flatMapConcat(prefix -> client.list(KeyRange.ofPrefix(prefix), revision)
                 .mapConcat(page -> updates(prefix, page, true)));
-        return Source.<Update>single(new ListStarted(new Tenants(listed.quotaPrefixes())))
+        return Source.<Update>single(new ListStarted(tenants))
                 .concatLazy(lists)
                 .concatLazy(Source.single(new ListEnded()))
-                .concatLazy(Source.lazySource(() -> watch(revision + 1, listed)));
+                .concatLazy(Source.lazySource(() -> watch(revision + 1, isCurrent)));
     }
 
     /** Completes as soon as one of the watches ends, or another list is due. */
-    private Source<Update, ?> watch(long startRevision, MemberInfo listed) {
+    private Source<Update, ?> watch(long startRevision, BooleanSupplier isCurrent) {
         Source<Update, ?> all = Source.tick(POLL_INTERVAL, POLL_INTERVAL, List.<Update>of())
-                .takeWhile(none -> isCurrent(listed) && !relist.getAsBoolean())
+                .takeWhile(none -> isCurrent.getAsBoolean() && !relist.getAsBoolean())
                 .mapConcat(none -> none);
         for (var prefix : prefixes) {
             var events = client.watch(KeyRange.ofPrefix(prefix), startRevision)
@@ -113,11 +115,6 @@ public record ListWatch(LocalClient client, List<ByteString> prefixes, boolean l
             all = all.merge(events.mapConcat(page -> updates(prefix, page, false)), true);
         }
         return all;
-    }
-
-    private boolean isCurrent(MemberInfo listed) {
-        var now = client.processor().info();
-        return now.storeId() == listed.storeId() && now.quotaPrefixes().equals(listed.quotaPrefixes());
     }
 
     /** Returns a lazy view. */

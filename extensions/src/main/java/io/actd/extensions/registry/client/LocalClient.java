@@ -1,6 +1,9 @@
 package io.actd.extensions.registry.client;
 
 import com.google.protobuf.ByteString;
+import io.actd.extensions.MemberSetup;
+import io.actd.extensions.OpenedMember;
+import io.actd.extensions.TenantPrefixes;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.RangeRequest;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.stream.javadsl.Source;
@@ -27,8 +31,18 @@ import org.apache.pekko.stream.javadsl.Source;
 /**
  * Sends requests to the member in this process, with the member's own authority and the limits of any client. They fail
  * with an {@link io.actd.requests.RpcException}. Thread-safe.
+ *
+ * @param tenants returns the current tenants, among which the registry shares its limits
  */
-public record LocalClient(RequestProcessor processor) {
+public record LocalClient(RequestProcessor processor, Supplier<Tenants> tenants) {
+    /** Returns a client that takes the tenants from the extension that provides them. Without one, there are no tenants. */
+    public static LocalClient of(OpenedMember member, MemberSetup setup) {
+        var prefixes = setup.find(TenantPrefixes.class).orElse(state -> List.of());
+        return new LocalClient(
+                member.processor(),
+                () -> new Tenants(prefixes.in(member.api().state().current())));
+    }
+
     /** Returns the actor system of the member. */
     public ActorSystem<?> system() {
         return processor.system();

@@ -2,6 +2,7 @@ package io.actd.simulation.check;
 
 import com.google.protobuf.Message;
 import io.actd.extensions.managed.ManagedTable;
+import io.actd.extensions.quota.QuotaTable;
 import io.actd.persistence.mvcc.HistoryReader.Span;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.simulation.cluster.Host;
@@ -31,7 +32,8 @@ public final class AppliedStateChecker {
         static State of(StateMachine stateMachine) {
             var store = stateMachine.store();
             var quotas = Stream.<Message>concat(
-                            stateMachine.quotas().list(null).stream(), stateMachine.quotas().roles().stream())
+                            QuotaTable.of(stateMachine.current()).list(null).stream(),
+                            QuotaTable.of(stateMachine.current()).roles().stream())
                     .map(Message::toByteString)
                     .toList();
             int tablesHash = Objects.hash(

@@ -2,6 +2,7 @@ package io.actd.simulation.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.actd.extensions.quota.QuotaTable;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthRoleAddRequest;
@@ -16,6 +17,7 @@ import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.RoleQuota;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.RpcRequest;
+import io.opentelemetry.context.Context;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -96,10 +98,10 @@ public final class QuotaClient extends Client {
                 host,
                 "leases",
                 state.leases().all().stream()
-                        .filter(lease -> lease.tenantId() != 0)
+                        .filter(lease -> lease.ownerId() != 0)
                         .count(),
                 MAX_LEASES);
-        for (var usage : state.quotas().list(null))
+        for (var usage : QuotaTable.of(state.current()).list(null))
             check(host, "bytes of history", usage.getHistoryBytes(), MAX_HISTORY_BYTES + MAX_EXCESS_BYTES);
     }
 

@@ -12,7 +12,6 @@ import io.actd.requests.RequestMetrics;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RequestSettings;
 import io.actd.requests.ResponseBody;
-import io.actd.requests.RoleLimits;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.scheduler.Requester;
@@ -68,8 +67,7 @@ public final class SimulatedServer {
                 member,
                 settings,
                 new RequestMetrics() {},
-                Stream.concat(Stream.of(new RoleLimits()), extensions.callListeners().stream())
-                        .toList());
+                extensions.callListeners());
     }
 
     /** Returns the process of the member. */

@@ -1,0 +1,106 @@
+package io.actd.extensions.quota;
+
+import com.google.protobuf.TextFormat;
+import io.actd.extensions.Extension;
+import io.actd.extensions.MemberSetup;
+import io.actd.extensions.TenantPrefixes;
+import io.actd.grpc.metrics.MetricFamily;
+import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.persistence.backend.Bucket;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.extension.QuotaListRequest;
+import io.actd.protocol.extension.QuotaSetRequest;
+import io.actd.protocol.extension.QuotaUsage;
+import io.actd.protocol.extension.UsageRequest;
+import io.actd.requests.RpcMethod;
+import io.actd.statemachine.ApplyStep;
+import io.actd.statemachine.NamedBucket;
+import io.actd.statemachine.StateExtension;
+import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.Table;
+import io.actd.statemachine.operation.Command;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/** Serves {@code QuotaSet}, {@code QuotaList} and {@code Usage}, and enforces the quotas. */
+public final class QuotaExtension implements Extension, StateExtension {
+    /** The bucket of the quotas. */
+    public static final Bucket BUCKET = Bucket.EXTENSION_11;
+
+    @Override
+    public List<StateExtension> state() {
+        return List.of(this);
+    }
+
+    @Override
+    public NamedBucket bucket() {
+        return new NamedBucket(
+                BUCKET, "quotas", NamedBucket.Content.DATA, "prefix quotas: they are no longer enforced");
+    }
+
+    @Override
+    public Table load(Source source) {
+        return QuotaTable.load(source);
+    }
+
+    @Override
+    public @Nullable Command decode(InternalRaftRequest entry) {
+        return entry.hasQuotaSet() ? new QuotaSet(entry.getQuotaSet()) : null;
+    }
+
+    @Override
+    public Set<Integer> entryFields() {
+        return Set.of(InternalRaftRequest.QUOTA_DEFAULTS_FIELD_NUMBER);
+    }
+
+    @Override
+    public List<ApplyStep> applySteps() {
+        return List.of(new QuotaStep());
+    }
+
+    @Override
+    public void setUp(MemberSetup setup) {
+        setup.addMethod(RpcMethod.of("QuotaSet", QuotaSetRequest.getDefaultInstance(), QuotaSet::new)
+                .at("/v3/actd/quota/set"));
+        setup.addMethod(RpcMethod.of("QuotaList", QuotaListRequest.getDefaultInstance(), QuotaList::new)
+                .at("/v3/actd/quota/list"));
+        setup.addMethod(RpcMethod.forCaller(
+                "Usage",
+                UsageRequest.getDefaultInstance(),
+                (request, caller) -> new Usage(request, caller.deadlineNanos())));
+        setup.addCallListener(new RoleLimits());
+        setup.provide(TenantPrefixes.class, state -> QuotaTable.of(state).prefixes());
+        setup.onOpened(member -> registerMetrics(setup.metrics(), member.api().state()));
+    }
+
+    private static void registerMetrics(MetricRegistry registry, StateMachine machine) {
+        var labels = List.of("prefix", "resource");
+        registry.gauges("actd_quota_used", "Keys or bytes under a prefix that has a quota.", labels, series -> {
+            forEachQuota(machine, (prefix, usage) -> {
+                series.call((double) usage.getKeys(), prefix, "keys");
+                series.call((double) usage.getLiveBytes(), prefix, "bytes");
+                series.call((double) usage.getHistoryBytes(), prefix, "history_bytes");
+            });
+        });
+        registry.gauges("actd_quota_limit", "Limit of a prefix quota, in keys or bytes.", labels, series -> {
+            forEachQuota(machine, (prefix, usage) -> {
+                var quota = usage.getQuota();
+                if (quota.getMaxKeys() > 0) series.call((double) quota.getMaxKeys(), prefix, "keys");
+                if (quota.getMaxBytes() > 0) series.call((double) quota.getMaxBytes(), prefix, "bytes");
+                if (usage.getHistoryLimitBytes() > 0)
+                    series.call((double) usage.getHistoryLimitBytes(), prefix, "history_bytes");
+            });
+        });
+    }
+
+    private static void forEachQuota(StateMachine machine, BiConsumer<String, QuotaUsage> action) {
+        var quotas = QuotaTable.of(machine.current());
+        for (var usage : quotas.list(quotas.defaults())) {
+            var prefix = TextFormat.escapeBytes(usage.getQuota().getPrefix());
+            if (prefix.length() <= MetricFamily.MAX_LABEL_CHARS) action.accept(prefix, usage);
+        }
+    }
+}

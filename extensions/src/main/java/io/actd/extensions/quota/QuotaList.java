@@ -1,0 +1,49 @@
+package io.actd.extensions.quota;
+
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.protocol.Feature;
+import io.actd.protocol.extension.QuotaListRequest;
+import io.actd.protocol.extension.QuotaListResponse;
+import io.actd.statemachine.auth.AuthState;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.Query;
+import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.State;
+
+/** Lists the quotas of the prefixes that the caller may read, with their usage, and those of the caller's roles. */
+public record QuotaList(QuotaListRequest request) implements Query {
+
+    @Override
+    public Policy policy() {
+        var consistency = Consistency.of(request.getSerializable());
+        return Policy.read(Priority.ADMIN, AuditKind.READ, Feature.EXTENSIONS, consistency, ServedBy.VOTERS);
+    }
+
+    @Override
+    public void validate(RequestLimits limits) {}
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        caller.requireUser();
+    }
+
+    @Override
+    public Cost cost(State state) {
+        return Cost.LOOKUP;
+    }
+
+    @Override
+    public Result read(State state, Permissions caller) {
+        var response = QuotaListResponse.newBuilder().setHeader(state.header());
+        var table = QuotaTable.of(state);
+        for (var usage : table.list(table.defaults())) {
+            if (caller.mayRead(KeyRange.ofPrefix(usage.getQuota().getPrefix()))) response.addQuotas(usage);
+        }
+        var user = AuthState.of(state).user(caller.identity().user());
+        for (var quota : table.roles()) {
+            if (caller.isRoot() || (user != null && user.getRolesList().contains(quota.getRole())))
+                response.addRoleQuotas(quota);
+        }
+        return Result.of(response);
+    }
+}

@@ -1,0 +1,27 @@
+package io.actd.persistence.mvcc;
+
+import com.google.protobuf.ByteString;
+
+/** Follows the changes to the keys of a store. It is called on the writer thread, before the key index has the change. */
+public interface WriteListener {
+    /** Reports that a key is about to get a value of this length. */
+    void onPut(ByteString key, int valueBytes);
+
+    /**
+     * Reports that a key is about to be deleted.
+     *
+     * @param leaseEnded whether the key is deleted because its lease has expired or was revoked
+     */
+    void onDelete(ByteString key, long revision, boolean leaseEnded);
+
+    /** Reports that the revision with the preceding changes is complete. */
+    void onCommit();
+
+    /** Reports that the compacted revision has advanced. */
+    void onCompacted(long revision);
+
+    /** Returns whether {@link #onCompacted} visits keys, so that a compaction takes long to apply. Any thread may call this. */
+    default boolean scansOnCompaction() {
+        return false;
+    }
+}
