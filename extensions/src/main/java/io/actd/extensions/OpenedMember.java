@@ -4,6 +4,7 @@ import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.requests.RequestProcessor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -11,6 +12,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  *
  * @param restarted whether the data directory existed before this start
  * @param caughtUp tells whether the member has joined its cluster and applied what was committed before its start
+ * @param nodeStatus may block
  */
 public record OpenedMember(
         ActorSystem<?> system,
@@ -18,4 +20,5 @@ public record OpenedMember(
         MemberApi api,
         RequestProcessor processor,
         boolean restarted,
-        BooleanSupplier caughtUp) {}
+        BooleanSupplier caughtUp,
+        Supplier<NodeStatus> nodeStatus) {}

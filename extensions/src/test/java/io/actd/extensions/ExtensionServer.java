@@ -45,7 +45,8 @@ public final class ExtensionServer {
                 server.member(),
                 server.processor(),
                 false,
-                () -> true);
+                () -> true,
+                () -> NodeStatus.NONE);
         setup.opened(member);
         setup.serving(member);
         return server;

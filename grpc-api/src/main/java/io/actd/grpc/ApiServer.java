@@ -17,8 +17,6 @@ import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.grpc.transport.RequestClassifier;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RequestSettings;
-import io.actd.requests.activity.ActivityListener;
-import io.actd.requests.activity.RecentActivity;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,12 +99,9 @@ public final class ApiServer {
                 config.electionTimeout(),
                 config.requests(),
                 config.features().contains(ApiFeature.LEARNER_READS),
-                config.servicePrefix(),
                 config.auth(),
                 new PasswordHasher(config.auth().bcryptCost()));
         var listeners = new ArrayList<>(config.extensions().callListeners());
-        listeners.add(
-                new ActivityListener(new RecentActivity(member.state().current().clock()::nanoTime)));
         if (config.audit() != null) listeners.add(new AuditLog(config.audit()));
         return new RequestProcessor(system, member, settings, metrics, listeners);
     }

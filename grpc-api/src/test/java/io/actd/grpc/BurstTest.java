@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.grpc.call.Exchanges;
+import io.actd.grpc.config.ApiExtensions;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.api.AuthEnableRequest;
@@ -25,10 +28,14 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.requests.Call;
+import io.actd.requests.CallListener;
+import io.actd.requests.CallTimes;
 import io.actd.requests.Caller;
-import io.actd.requests.activity.ActivityListener;
+import io.actd.requests.RpcMethod;
 import io.actd.requests.scheduler.Client;
 import io.actd.requests.service.RpcMethods;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.Priority;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -47,10 +54,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.AfterEach;
@@ -74,12 +84,33 @@ class BurstTest {
 
     private MemoryBudgets memory = MemoryBudgets.ofHeap(128 << 20).withLimit(Budget.REPLIES, 4 << 20);
     private final List<ManagedChannel> channels = new ArrayList<>();
+
+    private record Timing(long queueNanos, long totalNanos) {}
+
+    private final Queue<Timing> timings = new ConcurrentLinkedQueue<>();
+    private final LongAdder rejections = new LongAdder();
     private TestServer server;
     private TestCalls calls;
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        server = TestServer.start(dir, memory);
+        var options = new TestServer.Options();
+        options.environment = TestServer.environment(Clock.system(), memory);
+        options.metrics = new ApiMetrics() {
+            @Override
+            public void recordRejection(Operation.Priority priority) {
+                rejections.increment();
+            }
+        };
+        var timer = new CallListener() {
+            @Override
+            public Observer onBegin(RpcMethod<?> method, Call call) {
+                return status -> timings.add(
+                        new Timing(call.times().nanos(CallTimes.Phase.QUEUE), System.nanoTime() - call.startNanos()));
+            }
+        };
+        options.api.extensions = new ApiExtensions(ApiExtensions.NONE.methods(), List.of(timer), List.of());
+        server = TestServer.start(dir, options);
         calls = new TestCalls(server);
     }
 
@@ -301,12 +332,7 @@ class BurstTest {
             assertEquals(200, patient.get().statusCode());
         }
         assertEquals(1, calls.get("k").getKvs(0).getVersion());
-        assertEquals(
-                1,
-                ActivityListener.activityOf(server.processor())
-                        .report(1)
-                        .getClients(0)
-                        .getRejections());
+        assertEquals(1, rejections.sum());
     }
 
     @Test
@@ -321,9 +347,9 @@ class BurstTest {
             await("they wait", () -> used(Budget.CONNECTIONS) > 10_000);
         }
         assertAllServed(gets, 0);
-        var report = ActivityListener.activityOf(server.processor()).report(1);
-        assertTrue(report.getClients(0).getQueueSeconds() > 0);
-        for (var get : report.getSlowestList()) assertTrue(get.getQueueSeconds() <= get.getSeconds(), get::toString);
+        await("they have ended", () -> timings.size() == 2);
+        assertTrue(timings.stream().anyMatch(get -> get.queueNanos() > 0));
+        for (var get : timings) assertTrue(get.queueNanos() <= get.totalNanos(), get::toString);
     }
 
     @Test

@@ -9,8 +9,6 @@ import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
-import io.actd.protocol.extension.ClusterStatusRequest;
-import io.actd.protocol.extension.ExtensionGrpc;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -50,9 +48,6 @@ class CorruptMemberTest {
                     StatusRequest.getDefaultInstance(),
                     StatusResponse.getDefaultInstance());
             assertEquals(CORRUPT, status.getErrors(0));
-            var cluster = ExtensionGrpc.newBlockingStub(server.channel())
-                    .clusterStatus(ClusterStatusRequest.getDefaultInstance());
-            assertEquals(1, cluster.getMembersCount());
             var health = get(server, "/health");
             assertEquals(503, health.statusCode());
             assertEquals("{\"health\":\"false\",\"reason\":\"ALARM CORRUPT\"}\n", health.body());

@@ -1,16 +1,16 @@
 package io.actd.grpc;
 
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.SpaceShortage;
 import io.actd.actors.api.TransferReason;
-import io.actd.actors.history.EventRecorder;
-import io.actd.actors.history.ReportExchange;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
+import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.identity.DiskIdentity;
@@ -20,7 +20,6 @@ import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
-import io.actd.statemachine.snapshot.AppliedLog;
 import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -216,11 +215,6 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public AppliedLog log() {
-        return member.log();
-    }
-
-    @Override
     public void afterFlush(Runnable whenDone) {
         member.afterFlush(whenDone);
     }
@@ -247,12 +241,12 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public EventRecorder events() {
-        return member.events();
+    public MemberListener listener() {
+        return member.listener();
     }
 
     @Override
-    public ReportExchange reports() {
-        return member.reports();
+    public PeerQueries queries() {
+        return member.queries();
     }
 }

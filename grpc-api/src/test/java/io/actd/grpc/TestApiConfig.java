@@ -1,6 +1,5 @@
 package io.actd.grpc;
 
-import com.google.protobuf.ByteString;
 import io.actd.grpc.audit.AuditConfig;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.ApiConfig.ApiFeature;
@@ -22,7 +21,6 @@ public final class TestApiConfig {
             ApiConfig.MAX_STREAMS, 0, new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(15)));
     public HttpAccess httpAccess = new HttpAccess(Set.of("*"), Set.of("*"));
     public Set<ApiFeature> features = Set.of(ApiFeature.JSON_GATEWAY);
-    public ByteString servicePrefix = ByteString.copyFromUtf8("/services/");
     public AuthConfig auth = AuthConfig.DEFAULTS;
     public @Nullable AuditConfig audit;
     public ApiExtensions extensions = ApiExtensions.NONE;
@@ -33,15 +31,6 @@ public final class TestApiConfig {
 
     public ApiConfig build(String serverVersion) {
         return new ApiConfig(
-                serverVersion,
-                electionTimeout,
-                requests,
-                connections,
-                httpAccess,
-                features,
-                servicePrefix,
-                auth,
-                audit,
-                extensions);
+                serverVersion, electionTimeout, requests, connections, httpAccess, features, auth, audit, extensions);
     }
 }

@@ -1,6 +1,5 @@
 package io.actd.requests;
 
-import com.google.protobuf.ByteString;
 import io.actd.statemachine.operation.RequestLimits;
 import java.time.Duration;
 
@@ -10,13 +9,11 @@ import java.time.Duration;
  * @param serverVersion the etcd version that the member reports, e.g. {@code 3.6.0} (spec MT-9)
  * @param electionTimeout the interval of the leader checks behind {@code hasleader} (spec W-29)
  * @param learnerReads whether a learner also serves linearizable ranges, unlike in etcd (spec M-14)
- * @param servicePrefix the key prefix of service instances, which ClusterStatus reports
  */
 public record RequestSettings(
         String serverVersion,
         Duration electionTimeout,
         RequestLimits limits,
         boolean learnerReads,
-        ByteString servicePrefix,
         AuthConfig auth,
         Passwords passwords) {}

@@ -4,7 +4,6 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.statemachine.StateMachine;
-import io.actd.statemachine.snapshot.AppliedLog;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 public interface ReadApi {
     /** The applied state: serializable reads may use it at any time. */
     StateMachine state();
-
-    /** The entries that have led to the applied state, as far as the WAL still has them. */
-    AppliedLog log();
 
     /** Runs the task once everything committed before this call is applied locally (spec RG-1, RG-3). */
     void linearizableRead(ReadTask task);

@@ -1,5 +1,6 @@
 package io.actd.actors.applier;
 
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
@@ -231,8 +232,10 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     private ApplyResult apply(Entry entry) {
         var members = entry.type() == Entry.Type.CONF_CHANGE ? state.members().all() : null;
         var applied = state.apply(entry);
-        if (members == null) dependencies.events().onCommand(entry, applied);
-        else dependencies.events().onConfChange(entry, members);
+        var listener = dependencies.listener();
+        if (members != null) listener.onEvent(new MemberEvent.ConfChangeApplied(entry, members));
+        else if (applied.compacted()) listener.onEvent(new MemberEvent.Compacted(entry));
+        else if (applied.op().equals("Alarm")) listener.onEvent(new MemberEvent.AlarmApplied(entry));
         return applied;
     }
 
@@ -284,7 +287,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     private void install(ReceivedSnapshot snapshot) {
         boolean wasCorrupt = state.isCorrupt();
         var replaced = state.install(snapshot.state());
-        dependencies.events().onSnapshotInstalled(wasCorrupt);
+        dependencies.listener().onEvent(new MemberEvent.SnapshotInstalled(wasCorrupt));
         membership = state.membership();
         term = state.appliedTerm();
         pending.disableRetriesUpTo(term);

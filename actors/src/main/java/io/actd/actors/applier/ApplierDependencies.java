@@ -1,7 +1,7 @@
 package io.actd.actors.applier;
 
+import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.MemberMetrics;
-import io.actd.actors.history.EventRecorder;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.environment.Environment;
@@ -22,7 +22,7 @@ public record ApplierDependencies(
         Actors actors,
         Environment environment,
         MemberMetrics metrics,
-        EventRecorder events) {
+        MemberListener listener) {
     /** The actors that receive the results of applying: watch events, lease changes and flush batches. */
     public record Actors(
             ActorRef<WatchHub.Command> watchHub,

@@ -145,7 +145,7 @@ public final class Member {
         this.pending = new PendingResponses(MAX_PENDING_RESPONSES, environment.memory());
         var connections = new PeerConnections(
                 environment.clock(), config.electionTimeout().multipliedBy(DISCONNECT_ELECTION_TIMEOUTS));
-        this.facade = new MemberFacade(config, environment, pending, dispatchers, connections, dependencies.metrics());
+        this.facade = new MemberFacade(config, dependencies, pending, dispatchers, connections);
     }
 
     // ---- starting
@@ -179,7 +179,7 @@ public final class Member {
 
     private Behavior<Command> start(MemberFiles files) {
         WalExtension.get(context.getSystem()).register(files.wal());
-        facade.open(files.state(), files.wal(), files.disk());
+        facade.open(files.state(), files.disk());
         var self = context.getSelf();
         var actors = new MemberActors(context, config, dependencies, files, facade, pending);
         onOpened.accept(facade);

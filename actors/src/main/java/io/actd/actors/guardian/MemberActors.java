@@ -8,7 +8,6 @@ import io.actd.actors.applier.ReadExecutor;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.forwarding.LeaderForwarder;
-import io.actd.actors.history.ReportExchange;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.lease.LessorSettings;
 import io.actd.actors.maintenance.AutoCompactor;
@@ -21,6 +20,7 @@ import io.actd.actors.membership.PeerListUpdater;
 import io.actd.actors.membership.StatusExchange;
 import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.actors.peer.Reachability;
 import io.actd.actors.recovery.MemberFiles;
@@ -34,6 +34,7 @@ import io.actd.actors.wal.WalReader;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchSettings;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.protocol.peer.PeerProto;
 import io.actd.raft.RaftConfig;
 import io.actd.statemachine.cluster.ConfChanges;
 import java.util.List;
@@ -96,7 +97,7 @@ final class MemberActors {
         var environment = dependencies.environment();
         var metrics = dependencies.metrics();
 
-        facade.events().onStarted(config.self().getName());
+        facade.listener().onEvent(new MemberEvent.Opened(facade, config.self().getName()));
         var routes = new PeerMessageRouter(facade);
         this.peers = dependencies.network().open(context, identity, routes);
         this.peerList = new PeerListUpdater(
@@ -119,16 +120,14 @@ final class MemberActors {
                 RaftNode.create(raftNodeDependencies()),
                 "raft-node",
                 DispatcherSelector.fromConfig("actd.raft-dispatcher"));
-        var statuses = new StatusExchange(facade, config, peers, context.getSystem());
-        var reports = new ReportExchange(
-                facade,
-                facade.events().history(),
-                facade.connections(),
+        var queries = new PeerQueries(
+                identity.memberId(),
                 peers,
-                config.electionTimeout(),
-                context.getSystem());
+                context.getSystem(),
+                environment.clock().nanoTime());
+        var statuses = new StatusExchange(facade, config, queries);
         facade.attach(new MemberFacade.ActorRefs(
-                raftNode, watchHub, lessor, flusher, forwarder, statuses, reports, peerList));
+                raftNode, watchHub, lessor, flusher, forwarder, statuses, queries, peerList));
         this.corruptionChecker = context.spawn(
                 Supervision.restartOnFailure(corruptionChecker(raftNode), environment.failpoints()),
                 "corruption-checker",
@@ -138,8 +137,7 @@ final class MemberActors {
                 forwarder,
                 receiver,
                 corruptionChecker,
-                statuses,
-                reports,
+                queries,
                 peerList::introduce,
                 startMembershipController()));
         var spaceMonitor = SpaceMonitor.create(facade, config, environment.disk(), facade::onSpaceChecked);
@@ -161,7 +159,7 @@ final class MemberActors {
     }
 
     private void onPublished() {
-        facade.events().onCaughtUp();
+        facade.listener().onEvent(new MemberEvent.CaughtUp());
         guardian.tell(Member.Published.INSTANCE);
     }
 
@@ -220,7 +218,7 @@ final class MemberActors {
                 new ApplierDependencies.Actors(watchHub, lessor, flusher),
                 dependencies.environment(),
                 dependencies.metrics(),
-                facade.events());
+                facade.listener());
         var snapshots = new SnapshotSource(
                 state,
                 identity,
@@ -244,10 +242,8 @@ final class MemberActors {
     /** Called on the Raft node's thread. */
     private void onStatus(RaftStatus status) {
         var before = facade.status();
-        if (before.leader() != status.leader() || before.term() != status.term()) {
-            facade.events().elections().onStatus(status);
-            dependencies.listener().onEvent(new MemberEvent.LeaderChanged(status));
-        }
+        if (before.leader() != status.leader() || before.term() != status.term())
+            facade.listener().onEvent(new MemberEvent.LeaderChanged(status));
         facade.publish(status);
         if (before.leader() != status.leader()) peers.leader(status.leader());
         if (before.leader() != status.leader() || before.role() != status.role())
@@ -274,10 +270,11 @@ final class MemberActors {
 
     /** Notifies the peers that this member is stopping. Nothing may be sent afterwards. */
     void announceLeaving() {
-        var events = facade.events().onLeaving();
+        var body = PeerProto.Leaving.newBuilder();
+        facade.listener().onEvent(new MemberEvent.Leaving(body));
         for (var other : files.state().members().all()) {
             if (other.getID() != identity.memberId()) {
-                peers.send(new PeerMessage.Leaving(identity.memberId(), other.getID(), events));
+                peers.send(new PeerMessage.Leaving(identity.memberId(), other.getID(), body.build()));
             }
         }
     }

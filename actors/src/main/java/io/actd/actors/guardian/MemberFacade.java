@@ -2,6 +2,8 @@ package io.actd.actors.guardian;
 
 import com.google.protobuf.Message;
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.MemberEvent;
+import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
@@ -12,25 +14,22 @@ import io.actd.actors.api.TransferReason;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.forwarding.LeaderForwarder;
-import io.actd.actors.history.EventRecorder;
-import io.actd.actors.history.RecentHistory;
-import io.actd.actors.history.ReportExchange;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.membership.PeerListUpdater;
 import io.actd.actors.membership.ReconfigurationChecks;
 import io.actd.actors.membership.StatusExchange;
 import io.actd.actors.peer.PeerAddress;
+import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.peer.Reachability;
 import io.actd.actors.role.RaftNode;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.environment.Clock;
-import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.identity.DiskIdentity;
-import io.actd.persistence.wal.Wal;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
@@ -41,7 +40,6 @@ import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
-import io.actd.statemachine.snapshot.AppliedLog;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -78,7 +76,7 @@ final class MemberFacade implements MemberApi {
             ActorRef<StoreFlusher.Command> flusher,
             ActorRef<LeaderForwarder.Command> forwarder,
             StatusExchange statuses,
-            ReportExchange reports,
+            PeerQueries queries,
             PeerListUpdater peerList) {}
 
     private final long memberId;
@@ -91,6 +89,7 @@ final class MemberFacade implements MemberApi {
 
     private final PeerConnections connections;
     private final MemberMetrics metrics;
+    private final MemberListener listener;
     private final @Nullable ReconfigurationChecks checks;
     private final int maxLearners;
     private final CompletableFuture<ExitReason> exited = new CompletableFuture<>();
@@ -99,8 +98,6 @@ final class MemberFacade implements MemberApi {
     private volatile RaftStatus status = RaftStatus.STARTING;
     private volatile @Nullable DiskIdentity disk;
     private volatile @Nullable StateMachine state;
-    private volatile @Nullable AppliedLog log;
-    private volatile @Nullable EventRecorder events;
     private volatile @Nullable ActorRefs actors;
     private volatile Reachability reachability = Reachability.NONE;
     private volatile @Nullable SpaceShortage shortage;
@@ -110,17 +107,18 @@ final class MemberFacade implements MemberApi {
 
     MemberFacade(
             MemberConfig config,
-            Environment environment,
+            MemberDependencies dependencies,
             PendingResponses pending,
             Dispatchers dispatchers,
-            PeerConnections connections,
-            MemberMetrics metrics) {
+            PeerConnections connections) {
+        var environment = dependencies.environment();
         this.memberId = config.self().getID();
         this.clusterId = config.clusterId();
         this.clock = environment.clock();
         this.memory = environment.memory();
         this.connections = connections;
-        this.metrics = metrics;
+        this.metrics = dependencies.metrics();
+        this.listener = dependencies.listener();
         this.checks = config.reconfiguration().strict() ? new ReconfigurationChecks(memberId, connections) : null;
         this.maxLearners = config.reconfiguration().maxLearners();
         this.requestIds = new RequestIdGenerator(memberId, environment.clock().epochMillis());
@@ -129,10 +127,8 @@ final class MemberFacade implements MemberApi {
     }
 
     /** Publishes the applied state; the actors that read it may start afterwards. */
-    void open(StateMachine applied, Wal wal, DiskIdentity on) {
-        log = new AppliedLog(applied, wal, on.incarnation().id());
+    void open(StateMachine applied, DiskIdentity on) {
         disk = on;
-        events = new EventRecorder(applied, memory, new RecentHistory(memberId, clock));
         state = applied;
     }
 
@@ -304,7 +300,7 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public void transferLeadership(long to, TransferReason reason, ResponseCallback callback) {
-        events().elections().onTransfer(reason);
+        listener.onEvent(new MemberEvent.TransferStarted(reason));
         submitControlRequest(callback, requestId -> new RaftNode.TransferLeadership(to, requestId));
     }
 
@@ -371,11 +367,6 @@ final class MemberFacade implements MemberApi {
     @Override
     public StateMachine state() {
         return Objects.requireNonNull(state, "the member is not open yet");
-    }
-
-    @Override
-    public AppliedLog log() {
-        return Objects.requireNonNull(log, "the member is not open yet");
     }
 
     @Override
@@ -459,12 +450,12 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public EventRecorder events() {
-        return Objects.requireNonNull(events, "the member is not open yet");
+    public MemberListener listener() {
+        return listener;
     }
 
     @Override
-    public ReportExchange reports() {
-        return actors().reports();
+    public PeerQueries queries() {
+        return actors().queries();
     }
 }

@@ -1,14 +1,14 @@
 package io.actd.actors.guardian;
 
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.forwarding.LeaderForwarder;
-import io.actd.actors.history.ReportExchange;
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.membership.StatusExchange;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerListener;
 import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.peer.Reachability;
 import io.actd.actors.role.RaftNode;
 import io.actd.actors.snapshot.SnapshotReceiver;
@@ -35,8 +35,7 @@ final class PeerMessageRouter implements PeerListener {
             ActorRef<LeaderForwarder.Command> forwarder,
             ActorRef<SnapshotReceiver.Command> receiver,
             ActorRef<CorruptionChecker.Command> corruption,
-            StatusExchange statuses,
-            ReportExchange reports,
+            PeerQueries queries,
             Consumer<PeerAddress> introductions,
             Consumer<Reachability> reachability) {}
 
@@ -70,7 +69,7 @@ final class PeerMessageRouter implements PeerListener {
                 batch.responses().forEach(this::onMessage);
             }
             case PeerMessage.Leaving leaving -> {
-                member.events().onPeerLeaving(leaving.events());
+                member.listener().onEvent(new MemberEvent.PeerLeft(leaving.body()));
                 connections.recordShutdown(leaving.from());
 
                 to.raftNode().tell(new RaftNode.PeerLeft(leaving.from()));
@@ -82,10 +81,8 @@ final class PeerMessageRouter implements PeerListener {
                 if (alive.version() != null) connections.recordVersion(alive.from(), alive.version());
                 to.introductions().accept(new PeerAddress(alive.from(), alive.peerUrls()));
             }
-            case PeerMessage.StatusRequest request -> to.statuses().onRequest(request);
-            case PeerMessage.StatusResponse response -> to.statuses().onResponse(response);
-            case PeerMessage.ReportRequest request -> to.reports().onRequest(request);
-            case PeerMessage.ReportResponse response -> to.reports().onResponse(response);
+            case PeerMessage.Query query -> to.queries().onQuery(query);
+            case PeerMessage.QueryResponse response -> to.queries().onResponse(response);
             case PeerMessage.CorruptionCheck check -> to.corruption().tell(new CorruptionChecker.FromPeer(check));
             case PeerMessage.SnapshotChunk chunk -> to.receiver().tell(new SnapshotReceiver.Chunk(chunk));
             case PeerMessage.SnapshotAck ack -> to.raftNode().tell(new RaftNode.SnapshotAcknowledged(ack));

@@ -2,14 +2,14 @@ package io.actd.actors.member;
 
 import com.google.common.collect.ImmutableList;
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.TransferReason;
-import io.actd.actors.history.EventRecorder;
-import io.actd.actors.history.ReportExchange;
 import io.actd.actors.peer.PeerAddress;
+import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.peer.Reachability;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.identity.DiskIdentity;
@@ -95,11 +95,11 @@ public interface MemberApi extends ProposalApi, ReadApi {
         return all.thenApply(ImmutableList.Builder::build);
     }
 
-    /** Returns the recorder of this member's events, and through it the recent history. */
-    EventRecorder events();
+    /** Returns the receiver of this member's events, which passes them to the metrics and to the extensions. */
+    MemberListener listener();
 
-    /** Returns the source of all members' reports. */
-    ReportExchange reports();
+    /** Returns the means to ask peers about their local state. */
+    PeerQueries queries();
 
     /** Returns Pekko Cluster's current view of the peers. */
     default Reachability reachability() {

@@ -2,45 +2,35 @@ package io.actd.actors.membership;
 
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
-import io.actd.actors.peer.PeerMessage;
-import io.actd.actors.peer.PeerTransport;
+import io.actd.actors.peer.PeerQueries;
 import io.actd.protocol.Feature;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.MemberStatus;
+import io.actd.protocol.peer.PeerProto;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
-import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Asks peers for their status, and answers their requests. A periodic announcement would not do: on a busy
- * cluster, its age would look like lag. Concurrent callers share one request to each peer. Thread-safe.
+ * Asks peers for their status, and answers their queries. Members do not announce their status periodically, because on a busy cluster
+ * the age of an announcement would look like lag. Thread-safe.
  */
 public final class StatusExchange {
-    private record Request(long id, CompletableFuture<MemberStatus> response) {}
-
     private final MemberApi member;
     private final MemberConfig.Reconfiguration config;
-    private final PeerTransport peers;
-    private final ActorSystem<?> system;
+    private final PeerQueries queries;
     private final Duration timeout;
-    private final AtomicLong requestIds;
-    private final ConcurrentHashMap<Long, Request> pending = new ConcurrentHashMap<>();
     private volatile boolean stopping;
     private volatile boolean awaitsHandover;
 
-    /** Creates an exchange whose timeouts and callbacks run in {@code system}. */
-    public StatusExchange(MemberApi member, MemberConfig config, PeerTransport peers, ActorSystem<?> system) {
+    /** Creates an exchange that answers queries from now on. */
+    public StatusExchange(MemberApi member, MemberConfig config, PeerQueries queries) {
         this.member = member;
         this.config = config.reconfiguration();
+        this.queries = queries;
         this.timeout = config.electionTimeout(); // operators set it well above the round-trip time
-        // A response to an earlier process must not match.
-        this.requestIds = new AtomicLong(member.state().current().clock().nanoTime());
-        this.peers = peers;
-        this.system = system;
+        queries.serve(PeerProto.StatusRequest.class, query -> CompletableFuture.completedStage(ownStatus()));
     }
 
     /** See {@link MemberApi#statusOf}. */
@@ -48,29 +38,8 @@ public final class StatusExchange {
         if (id == member.memberId()) return CompletableFuture.completedStage(reported(ownStatus()));
         if (!member.connections().isConnected(id) || !member.state().members().allows(Feature.EXTENSIONS))
             return CompletableFuture.completedStage(unknown(id));
-        var request = new Request(requestIds.incrementAndGet(), new CompletableFuture<>());
-        var earlier = pending.putIfAbsent(id, request);
-        if (earlier != null) return earlier.response();
-        Runnable giveUp = () -> {
-            if (pending.remove(id, request)) request.response().complete(unknown(id));
-        };
-        system.scheduler().scheduleOnce(timeout, giveUp, system.executionContext());
-        peers.send(new PeerMessage.StatusRequest(member.memberId(), id, request.id()));
-        return request.response();
-    }
-
-    /** Sends this member's status to the requesting peer. */
-    public void onRequest(PeerMessage.StatusRequest request) {
-        peers.send(new PeerMessage.StatusResponse(member.memberId(), request.from(), request.id(), ownStatus()));
-    }
-
-    /** Completes the request that the response belongs to, unless that has timed out. */
-    public void onResponse(PeerMessage.StatusResponse response) {
-        var request = pending.get(response.from());
-        if (request == null || (response.id() != request.id() && response.id() != 0)) return;
-        if (!pending.remove(response.from(), request)) return;
-        // Not on this thread, which delivers the messages of Raft too.
-        system.executionContext().execute(() -> request.response().complete(reported(response.status())));
+        return queries.ask(id, PeerProto.StatusRequest.getDefaultInstance(), MemberStatus.class, timeout)
+                .thenApply(status -> status.map(StatusExchange::reported).orElseGet(() -> unknown(id)));
     }
 
     /** Returns whether the member has supplied this status itself. */

@@ -12,6 +12,7 @@ import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
+import io.actd.protocol.extension.HistoryPosition;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.protocol.peer.PeerProto.Envelope;
@@ -81,23 +82,22 @@ final class MessageCodec {
                 var alive = out.getAliveBuilder().addAllPeerUrls(m.peerUrls());
                 if (m.version() != null) alive.setVersion(m.version().toString());
             }
-            case PeerMessage.StatusRequest m -> out.getStatusRequestBuilder().setId(m.id());
-            case PeerMessage.StatusResponse m ->
+            case PeerMessage.Query(var from, var to, var id, HistoryPosition after) ->
+                out.getReportRequestBuilder().setId(id).setAfter(after);
+            case PeerMessage.Query m -> out.getStatusRequestBuilder().setId(m.id());
+            case PeerMessage.QueryResponse(var from, var to, var id, MemberStatus status) ->
                 out.getStatusResponseBuilder()
-                        .setId(m.id())
-                        .setVersion(m.status().getVersion())
-                        .setAppliedIndex(m.status().getAppliedIndex())
-                        .setZone(m.status().getZone())
-                        .setStopping(m.status().getStopping())
-                        .setAwaitsHandover(m.status().getAwaitsHandover())
-                        .setProblem(m.status().getProblem())
-                        .setManaged(m.status().getManaged());
-            case PeerMessage.Leaving m ->
-                out.setLeaving(PeerProto.Leaving.newBuilder().addAllEvents(m.events()));
-            case PeerMessage.ReportRequest m ->
-                out.getReportRequestBuilder().setId(m.id()).setAfter(m.after());
-            case PeerMessage.ReportResponse m ->
-                out.getReportResponseBuilder().setId(m.id()).setReport(m.report());
+                        .setId(id)
+                        .setVersion(status.getVersion())
+                        .setAppliedIndex(status.getAppliedIndex())
+                        .setZone(status.getZone())
+                        .setStopping(status.getStopping())
+                        .setAwaitsHandover(status.getAwaitsHandover())
+                        .setProblem(status.getProblem())
+                        .setManaged(status.getManaged());
+            case PeerMessage.QueryResponse m ->
+                out.getReportResponseBuilder().setId(m.id()).setReport((PeerProto.MemberReport) m.body());
+            case PeerMessage.Leaving m -> out.setLeaving(m.body());
             case PeerMessage.HashRequest m ->
                 out.setHashRequest(PeerProto.HashRequest.newBuilder()
                         .setRevision(m.revision())
@@ -277,7 +277,8 @@ final class MessageCodec {
                 yield new PeerMessage.Alive(from, to, version, m.getPeerUrlsList());
             }
             case STATUS_REQUEST ->
-                new PeerMessage.StatusRequest(from, to, in.getStatusRequest().getId());
+                new PeerMessage.Query(
+                        from, to, in.getStatusRequest().getId(), PeerProto.StatusRequest.getDefaultInstance());
             case STATUS_RESPONSE -> {
                 var m = in.getStatusResponse();
                 var status = MemberStatus.newBuilder()
@@ -288,17 +289,17 @@ final class MessageCodec {
                         .setAwaitsHandover(m.getAwaitsHandover())
                         .setProblem(m.getProblem())
                         .setManaged(m.getManaged());
-                yield new PeerMessage.StatusResponse(from, to, m.getId(), status.build());
+                yield new PeerMessage.QueryResponse(from, to, m.getId(), status.build());
             }
-            case LEAVING -> new PeerMessage.Leaving(from, to, in.getLeaving().getEventsList());
+            case LEAVING -> new PeerMessage.Leaving(from, to, in.getLeaving());
             case REPORT_REQUEST ->
-                new PeerMessage.ReportRequest(
+                new PeerMessage.Query(
                         from,
                         to,
                         in.getReportRequest().getId(),
                         in.getReportRequest().getAfter());
             case REPORT_RESPONSE ->
-                new PeerMessage.ReportResponse(
+                new PeerMessage.QueryResponse(
                         from,
                         to,
                         in.getReportResponse().getId(),

@@ -4,10 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerVersion;
-import io.actd.protocol.extension.ClusterEvent;
-import io.actd.protocol.extension.HistoryPosition;
-import io.actd.protocol.extension.MemberStatus;
-import io.actd.protocol.peer.PeerProto.MemberReport;
+import io.actd.protocol.peer.PeerProto;
 import io.actd.raft.Message;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
@@ -108,24 +105,23 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** Asks the receiver for a {@link StatusResponse}. */
-    record StatusRequest(long from, long to, long id) implements PeerMessage {}
+    /**
+     * Asks the receiver about its local state; see {@link PeerQueries}.
+     *
+     * @param body an empty {@code StatusRequest}, which gets a {@code MemberStatus}, or a {@code HistoryPosition}, which gets a
+     *     {@code MemberReport}
+     */
+    record Query(long from, long to, long id, com.google.protobuf.Message body) implements PeerMessage {}
 
     /**
-     * What the sender reports about itself: all fields of the status but {@code member} and {@code reachable}.
+     * The response to a {@link Query}.
      *
-     * @param id the ID of the request; 0 if the sender runs release 0.2.0
+     * @param id the ID of the query; 0 in a status from release 0.2.0
      */
-    record StatusResponse(long from, long to, long id, MemberStatus status) implements PeerMessage {}
+    record QueryResponse(long from, long to, long id, com.google.protobuf.Message body) implements PeerMessage {}
 
-    /** Asks the receiver for its report, with the samples and events after a position. */
-    record ReportRequest(long from, long to, long id, HistoryPosition after) implements PeerMessage {}
-
-    /** The response to the {@link ReportRequest} with this ID. */
-    record ReportResponse(long from, long to, long id, MemberReport report) implements PeerMessage {}
-
-    /** The sender is shutting down gracefully. This is its last message, with the events that only it knows. */
-    record Leaving(long from, long to, List<ClusterEvent> events) implements PeerMessage {}
+    /** The sender is shutting down gracefully. This is its last message. */
+    record Leaving(long from, long to, PeerProto.Leaving body) implements PeerMessage {}
 
     /**
      * The leader is overloaded and rejected these commands, which the receiver forwarded. They are in no log.

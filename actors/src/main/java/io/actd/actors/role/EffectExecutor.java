@@ -1,5 +1,6 @@
 package io.actd.actors.role;
 
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.TransferReason;
@@ -96,7 +97,7 @@ final class EffectExecutor {
                 // The behaviors read the new role from the status, which is already published.
                 case Effect.RoleChanged changed -> {}
                 case Effect.DiskStalled stalled -> {
-                    dependencies.events().elections().onTransfer(TransferReason.STALLED_DISK);
+                    dependencies.listener().onEvent(new MemberEvent.TransferStarted(TransferReason.STALLED_DISK));
                     logDiskStall(stalled.to());
                 }
                 case Effect.TransferEnded ended -> requests.transfers().complete(ended.to(), ended.completed());

@@ -1,6 +1,7 @@
 package io.actd.actors.role;
 
 import com.google.common.collect.Sets;
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.Applier;
 import io.actd.actors.lease.Lessor;
@@ -180,7 +181,7 @@ final class RaftDriver {
 
     private void onCampaign(long term, boolean isTransfer) {
         if (isTransfer) batcher().onLeadershipTransfer(term);
-        dependencies.events().elections().onCampaign(term, isTransfer);
+        dependencies.listener().onEvent(new MemberEvent.ElectionStarted(term, isTransfer));
     }
 
     private void onResent(Message.ForwardedProposal proposal) {
@@ -287,9 +288,10 @@ final class RaftDriver {
 
     private void onSnapshotSent(SnapshotSender.Finished finished) {
         if (effects.senders().onFinished(finished)) {
+            boolean corrupt = corruptPeers.remove(finished.peer());
             dependencies
-                    .events()
-                    .onSnapshotSent(finished.peer(), finished.delivered(), corruptPeers.remove(finished.peer()));
+                    .listener()
+                    .onEvent(new MemberEvent.SnapshotSent(finished.peer(), finished.delivered(), corrupt));
             feed(new Event.SnapshotSent(finished.peer(), finished.metadata(), finished.delivered()));
         }
     }

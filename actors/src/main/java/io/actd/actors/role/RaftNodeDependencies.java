@@ -1,11 +1,11 @@
 package io.actd.actors.role;
 
+import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.ApplierDependencies;
 import io.actd.actors.applier.PendingResponses;
-import io.actd.actors.history.EventRecorder;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.actors.snapshot.SnapshotReceiver;
@@ -58,7 +58,7 @@ public record RaftNodeDependencies(
         return applier.metrics();
     }
 
-    EventRecorder events() {
-        return applier.events();
+    MemberListener listener() {
+        return applier.listener();
     }
 }

@@ -9,8 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ReadTask;
-import io.actd.actors.history.EventRecorder;
-import io.actd.actors.history.RecentHistory;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.backend.BackendClosedException;
@@ -95,7 +93,7 @@ class SnapshotInstallTest {
                         new ApplierDependencies.Actors(hub.ref(), lessor.ref(), flusher),
                         environment,
                         MemberMetrics.NONE,
-                        new EventRecorder(state, environment.memory(), new RecentHistory(1, environment.clock()))),
+                        event -> {}),
                 owner.ref()));
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
@@ -145,7 +146,7 @@ class ClusterSnapshotTest {
             heal(cluster);
             assertEquals("v1299", follower.valueOf("k99"));
             assertTrue(failures.get() > 3);
-            follower.awaitEvent("installed a snapshot");
+            follower.awaitEvents(1, MemberEvent.SnapshotInstalled.class);
             for (var member : cluster.all()) assertTrue(member.isUp(), member::toString);
             assertOneStore(follower);
         }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberConfig;
 import io.actd.protocol.EtcdError;
@@ -69,9 +70,7 @@ class MembershipChangeTest {
             assertEquals(
                     ExitReason.REMOVED, awaitResult(joined.api().whenExited().toCompletableFuture()));
             joined.awaitExit();
-            follower.awaitEvent("was added as a learner: requested by a client");
-            follower.awaitEvent("became a voter");
-            follower.awaitEvent("was removed: requested by a client");
+            follower.awaitEvents(3, MemberEvent.ConfChangeApplied.class);
             assertRejected(EtcdError.MEMBER_NOT_FOUND, follower.change(new MemberChange.Remove(4)));
             assertRejected(EtcdError.MEMBER_NOT_FOUND, follower.change(add(4, true))); // spec H-7
             joined.start();

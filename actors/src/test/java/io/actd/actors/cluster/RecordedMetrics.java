@@ -1,5 +1,6 @@
 package io.actd.actors.cluster;
 
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.peer.PeerMetrics;
 import java.util.Map;
@@ -16,11 +17,16 @@ final class RecordedMetrics implements MemberMetrics, PeerMetrics {
     /**
      * Returns how often an event was reported.
      *
-     * @param what an applied command, such as {@code Put} or {@code Put failed}; {@code proposal failed}; {@code send
+     * @param what the name of a {@link MemberEvent}; an applied command, such as {@code Put} or {@code Put failed}; {@code proposal failed}; {@code send
      *     failed}; {@code receive failed}; {@code promoted}; or the reason why a learner was not promoted
      */
     int count(String what) {
         return counts.getOrDefault(what, 0);
+    }
+
+    @Override
+    public void onEvent(MemberEvent event) {
+        counts.merge(event.getClass().getSimpleName(), 1, Integer::sum);
     }
 
     @Override

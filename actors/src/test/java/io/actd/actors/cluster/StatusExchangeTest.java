@@ -8,6 +8,7 @@ import io.actd.actors.membership.StatusExchange;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerListener;
 import io.actd.actors.peer.PeerMessage;
+import io.actd.protocol.extension.MemberStatus;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -25,7 +26,7 @@ class StatusExchangeTest {
                     "the peer responds",
                     () -> StatusExchange.hasResponded(
                             asking.statusOf(peer).toCompletableFuture().join()));
-            var responses = new LinkedBlockingQueue<PeerMessage.StatusResponse>();
+            var responses = new LinkedBlockingQueue<PeerMessage.QueryResponse>();
             var replay = cluster.network.open(9, new PeerListener() {
                 @Override
                 public void onMessage(PeerMessage message) {}
@@ -34,8 +35,8 @@ class StatusExchangeTest {
                 public void onUnreachable(long unreachable) {}
             });
             replay.introduce(new PeerAddress(asking.memberId(), List.of()));
-            cluster.network.drop(message -> message instanceof PeerMessage.StatusResponse response
-                    && response.status().getZone().isEmpty()
+            cluster.network.drop(message -> message instanceof PeerMessage.QueryResponse response
+                    && ((MemberStatus) response.body()).getZone().isEmpty()
                     && responses.add(response));
 
             assertFalse(StatusExchange.hasResponded(
@@ -53,11 +54,11 @@ class StatusExchangeTest {
         }
     }
 
-    private static PeerMessage withZone(PeerMessage.StatusResponse response, String zone) {
-        return new PeerMessage.StatusResponse(
+    private static PeerMessage withZone(PeerMessage.QueryResponse response, String zone) {
+        return new PeerMessage.QueryResponse(
                 response.from(),
                 response.to(),
                 response.id(),
-                response.status().toBuilder().setZone(zone).build());
+                ((MemberStatus) response.body()).toBuilder().setZone(zone).build());
     }
 }

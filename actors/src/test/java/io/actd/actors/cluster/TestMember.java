@@ -10,6 +10,7 @@ import com.google.protobuf.Message;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.TransferReason;
@@ -54,7 +55,6 @@ import io.actd.protocol.api.RequestHeader;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
-import io.actd.protocol.extension.ManagedMembership;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.protocol.mvcc.KeyValue;
@@ -319,14 +319,8 @@ public final class TestMember {
         return ask(callback -> api().changeMembers(change, callback));
     }
 
-    /** Whether the timeline has an event whose {@code summary: cause} contains the text. */
-    boolean hasEvent(String text) {
-        return api().events().history().timeline(ManagedMembership.getDefaultInstance()).stream()
-                .anyMatch(event -> (event.getSummary() + ": " + event.getCause()).contains(text));
-    }
-
-    void awaitEvent(String text) {
-        TestCluster.await(text, () -> hasEvent(text));
+    void awaitEvents(int count, Class<? extends MemberEvent> type) {
+        TestCluster.await(type.getSimpleName(), () -> metrics.count(type.getSimpleName()) >= count);
     }
 
     public CompletableFuture<Outcome> transferTo(long to) {

@@ -1,15 +1,15 @@
 package io.actd.actors.lease;
 
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.TransferReason;
-import io.actd.actors.history.EventRecorder;
-import io.actd.actors.history.ReportExchange;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
+import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Clock;
@@ -36,7 +36,6 @@ import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.statemachine.lease.LeaseChange;
-import io.actd.statemachine.snapshot.AppliedLog;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -353,11 +352,6 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public AppliedLog log() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
     public void afterFlush(Runnable whenDone) {
         whenDone.run();
     }
@@ -373,12 +367,12 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public EventRecorder events() {
+    public MemberListener listener() {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public ReportExchange reports() {
+    public PeerQueries queries() {
         throw new UnsupportedOperationException();
     }
 }

@@ -12,6 +12,7 @@ import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.extension.ClusterEvent;
 import io.actd.protocol.extension.HistoryPosition;
 import io.actd.protocol.extension.MemberStatus;
+import io.actd.protocol.peer.PeerProto;
 import io.actd.protocol.peer.PeerProto.MemberReport;
 import io.actd.raft.Entry;
 import io.actd.raft.EntryId;
@@ -65,15 +66,19 @@ final class SampleMessages {
                 new PeerMessage.SnapshotChunk(1, 2, 55, SnapshotMetadata.NONE, 0, false, ByteString.EMPTY),
                 new PeerMessage.SnapshotAck(1, 2, 55, 4, true, ""),
                 new PeerMessage.SnapshotAck(1, 2, 55, 2, false, "no space left, größer"),
-                new PeerMessage.Leaving(1, 2, List.of()),
+                new PeerMessage.Leaving(1, 2, PeerProto.Leaving.getDefaultInstance()),
                 new PeerMessage.Leaving(
-                        1, 2, List.of(ClusterEvent.newBuilder().setId("7").build())),
-                new PeerMessage.ReportRequest(
+                        1,
+                        2,
+                        PeerProto.Leaving.newBuilder()
+                                .addEvents(ClusterEvent.newBuilder().setId("7"))
+                                .build()),
+                new PeerMessage.Query(
                         1, 2, -3, HistoryPosition.newBuilder().setSequence(4).build()),
-                new PeerMessage.ReportResponse(
+                new PeerMessage.QueryResponse(
                         1, 2, -3, MemberReport.newBuilder().setUnixMillis(5).build()),
-                new PeerMessage.StatusRequest(1, 2, -4),
-                new PeerMessage.StatusResponse(
+                new PeerMessage.Query(1, 2, -4, PeerProto.StatusRequest.getDefaultInstance()),
+                new PeerMessage.QueryResponse(
                         1,
                         2,
                         -4,

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.actd.protocol.peer.PeerProto;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TcpProxy;
 import java.net.InetAddress;
@@ -68,9 +69,9 @@ class TcpNetworkTest {
         for (var message : sent) assertEquals(message, two.receive());
         one.await(() -> one.toPeers.usedBytes() == 0);
 
-        one.transport.send(new PeerMessage.Leaving(1, 2, List.of()));
+        one.transport.send(new PeerMessage.Leaving(1, 2, PeerProto.Leaving.getDefaultInstance()));
         one.close();
-        assertEquals(new PeerMessage.Leaving(1, 2, List.of()), two.receive());
+        assertEquals(new PeerMessage.Leaving(1, 2, PeerProto.Leaving.getDefaultInstance()), two.receive());
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.actd.cli.common.PointInTime;
 import io.actd.cli.common.Table;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.RpcException;
-import io.actd.protocol.diagnosis.Diagnosis;
+import io.actd.extensions.doctor.Diagnosis;
 import io.actd.protocol.extension.ClusterEvent;
 import io.actd.protocol.extension.DiagnoseRequest;
 import io.actd.protocol.extension.DiagnoseResponse;

@@ -1,13 +1,13 @@
 package io.actd.cli.actdctl;
 
 import io.actd.cli.rpc.RpcClient;
+import io.actd.extensions.doctor.Diagnosis;
+import io.actd.extensions.timeline.Observation;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
-import io.actd.protocol.diagnosis.Diagnosis;
-import io.actd.protocol.diagnosis.Observation;
 import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.peer.PeerProto.MemberReport;
 import io.actd.protocol.peer.PeerProto.Resources;

@@ -2,10 +2,10 @@ package io.actd.cli.actdctl;
 
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.RpcException;
+import io.actd.extensions.backup.AppliedLog;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.ReadLogResponse;
-import io.actd.statemachine.snapshot.AppliedLog;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches a cluster's log entries for one series of a backup, without gaps, from any member. Not thread-safe. */

@@ -2,11 +2,11 @@ package io.actd.cli.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.actd.extensions.backup.AppliedLog;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.extension.ReadLogResponse;
-import io.actd.statemachine.snapshot.AppliedLog;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -1,9 +1,9 @@
 package io.actd.cli.backup;
 
 import com.google.protobuf.Message;
+import io.actd.extensions.backup.AppliedLog;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.extension.ReadLogResponse;
-import io.actd.statemachine.snapshot.AppliedLog;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

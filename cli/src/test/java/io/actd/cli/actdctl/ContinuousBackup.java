@@ -9,7 +9,7 @@ import io.actd.cli.backup.BackupSeries;
 import io.actd.cli.common.CommandRunner;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.TlsOptions;
-import io.actd.statemachine.snapshot.AppliedLog;
+import io.actd.extensions.backup.AppliedLog;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.TlsOptions;
+import io.actd.extensions.timeline.Timeline;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.wal.WalFailpoints;
 import io.actd.protocol.api.KVGrpc;
@@ -183,7 +184,7 @@ class DoctorTest {
     void everyCheck_isDocumentedAndFollowedHere() throws IOException {
         var sources =
                 new StringBuilder(Files.readString(Path.of("src/main/java/io/actd/cli/actdctl/DoctorCommand.java")));
-        try (var files = Files.newDirectoryStream(Path.of("../protocol/src/main/java/io/actd/protocol/diagnosis"))) {
+        try (var files = Files.newDirectoryStream(Path.of("../extensions/src/main/java/io/actd/extensions/doctor"))) {
             for (var file : files) sources.append(Files.readString(file));
         }
         var checks = find("(?:found\\.add|setCheck)\\(\\s*\"([a-z-]+)\"", sources.toString());
@@ -211,7 +212,10 @@ class DoctorTest {
         cluster.start(1, Map.of());
         // A slow sync during the start counts for a minute.
         sees("No problems found.", "m1 started", "became the leader");
-        m(1).member().events().history().backups().onReport(3_600_000);
+        try (var http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            post(http, "", "actd/log", "{'backup_age_millis':3600000}");
+        }
         follow("stale-backup", sees("[stale-backup]"), "actdctl backup run DESTINATION");
         try (var backup = new ContinuousBackup(m(1).clientUrl, "unused", dir.resolve("backup"))) {
             backup.awaitSaved();
@@ -431,7 +435,11 @@ class DoctorTest {
         cluster.start(3, Map.of("election-timeout", "3000"));
         Polling.await("m1 has samples of m2, before any client asks", TIMEOUT, INTERVAL, () -> {
             var page = DiagnoseResponse.newBuilder();
-            m(1).member().events().history().readSamples(HistoryPosition.getDefaultInstance(), page);
+            m(1).node()
+                    .find(Timeline.class)
+                    .orElseThrow()
+                    .history()
+                    .readSamples(HistoryPosition.getDefaultInstance(), page);
             return page.getSamplesList().stream()
                     .filter(sample -> sample.getMemberId() == m(2).member().memberId())
                     .findAny();

@@ -80,9 +80,12 @@ final class TestCluster implements AutoCloseable {
         }
 
         /** Waits until the member is ready. */
+        Node node() {
+            return assertDoesNotThrow(() -> node.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+        }
+
         MemberApi member() {
-            return assertDoesNotThrow(() -> node.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                    .member();
+            return node().member();
         }
 
         boolean isRunning() {

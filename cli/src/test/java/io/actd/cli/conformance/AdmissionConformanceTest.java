@@ -12,6 +12,9 @@ import com.google.protobuf.ByteString;
 import io.actd.cli.conformance.Case.Transport;
 import io.actd.cli.conformance.Exchange.Reply;
 import io.actd.cli.conformance.Server.User;
+import io.actd.extensions.doctor.ClusterStatus;
+import io.actd.extensions.doctor.Diagnose;
+import io.actd.extensions.doctor.StatusAuthenticate;
 import io.actd.extensions.inspection.Decode;
 import io.actd.extensions.inspection.LeaseList;
 import io.actd.extensions.quota.QuotaList;
@@ -21,8 +24,6 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.requests.auth.Authenticate;
-import io.actd.requests.auth.StatusAuthenticate;
-import io.actd.requests.cluster.Diagnose;
 import io.actd.requests.cluster.StatusReport;
 import io.actd.requests.lease.LeaseKeepAlive;
 import io.actd.requests.lease.LeaseQuery;
@@ -67,7 +68,7 @@ class AdmissionConformanceTest {
     /** What succeeds for a user without permissions, but must still reveal no secret. */
     private static final Set<Class<?>> FOR_ANY_USER = Set.of(
             StatusReport.OfMember.class,
-            StatusReport.OfCluster.class,
+            ClusterStatus.class,
             MemberList.class,
             AlarmList.class,
             QuotaList.class,

@@ -1,6 +1,5 @@
 package io.actd.grpc.config;
 
-import com.google.protobuf.ByteString;
 import io.actd.grpc.audit.AuditConfig;
 import io.actd.requests.AuthConfig;
 import io.actd.statemachine.operation.RequestLimits;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param serverVersion the etcd version that the member reports, e.g. {@code 3.6.0} (spec MT-9)
  * @param electionTimeout the interval of the leader checks behind {@code hasleader} (spec W-29)
  * @param features the optional features that are enabled
- * @param servicePrefix the key prefix of service instances; ends with a slash
  * @param audit which calls the audit log records; null if it is disabled
  */
 public record ApiConfig(
@@ -27,7 +25,6 @@ public record ApiConfig(
         ConnectionLimits connections,
         HttpAccess httpAccess,
         Set<ApiFeature> features,
-        ByteString servicePrefix,
         AuthConfig auth,
         @Nullable AuditConfig audit,
         ApiExtensions extensions) {

@@ -2,7 +2,6 @@ package io.actd.grpc.metrics;
 
 import io.prometheus.metrics.core.datapoints.DataPoint;
 import io.prometheus.metrics.core.metrics.StatefulMetric;
-import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,9 +35,5 @@ public final class MetricFamily<D extends DataPoint> {
             metric.remove(labelValues);
             return null;
         });
-    }
-
-    public MetricSnapshot collect() {
-        return metric.collect();
     }
 }

@@ -19,6 +19,7 @@ import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.DataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.UnknownSnapshot;
 import io.prometheus.metrics.model.snapshots.UnknownSnapshot.UnknownDataPointSnapshot;
 import java.io.ByteArrayOutputStream;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The Prometheus registry of one member. Metrics without labels are exported from the start, others once they have a series. */
 public final class MetricRegistry {
@@ -142,6 +144,13 @@ public final class MetricRegistry {
     /** Adds the {@code process_} metrics of the Prometheus client. */
     public void registerProcessMetrics() {
         ProcessMetrics.builder().register(registry);
+    }
+
+    /** Returns the current series of the metric with this name; none if it is not registered. */
+    public <D extends DataPointSnapshot> Stream<D> read(String name, Class<D> type) {
+        return registry.scrape(known -> name.equals(known) || name.equals(known + "_total")).stream()
+                .flatMap(metric -> metric.getDataPoints().stream())
+                .map(type::cast);
     }
 
     public byte[] scrape(Format format) {

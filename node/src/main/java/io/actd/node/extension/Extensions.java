@@ -1,13 +1,16 @@
 package io.actd.node.extension;
 
 import io.actd.extensions.Extension;
+import io.actd.extensions.backup.BackupExtension;
 import io.actd.extensions.console.ConsoleExtension;
+import io.actd.extensions.doctor.DoctorExtension;
 import io.actd.extensions.inspection.InspectionExtension;
 import io.actd.extensions.managed.ManagedExtension;
 import io.actd.extensions.plainhttp.PlainHttpExtension;
 import io.actd.extensions.quota.QuotaExtension;
 import io.actd.extensions.registry.RegistryExtension;
 import io.actd.extensions.requestid.RequestIdExtension;
+import io.actd.extensions.timeline.TimelineExtension;
 import io.actd.statemachine.StateExtension;
 import java.util.List;
 
@@ -21,8 +24,11 @@ public final class Extensions {
             new ManagedExtension(),
 
             // These observe the member and its calls.
+            new TimelineExtension(),
 
             // These only serve clients.
+            new BackupExtension(),
+            new DoctorExtension(),
             new InspectionExtension(),
             new RegistryExtension(),
             new PlainHttpExtension(),

@@ -10,11 +10,11 @@ import io.actd.node.tracing.Tracing;
 import io.actd.protocol.api.Rpc;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.Limit;
+import io.actd.requests.RequestProcessor;
 import io.actd.statemachine.operation.Operation.Priority;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -22,8 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,10 +40,6 @@ final class ApiMeters implements ApiMetrics {
             "LeaseGrant", "LeaseGrant",
             "LeaseRevoke", "LeaseRevoke");
 
-    /** The unary methods that {@link #calls} leaves out, because they wait by design or only observe the cluster. */
-    private static final Set<String> UNCOUNTED =
-            Set.of("Lock", "Campaign", "ClusterStatus", "Diagnose", "ClientActivity", "ReadLog");
-
     private static final Logger log = LoggerFactory.getLogger(ApiMeters.class);
 
     private final MetricRegistry registry;
@@ -58,7 +52,6 @@ final class ApiMeters implements ApiMetrics {
     private final CounterDataPoint bytesReceived;
     private final CounterDataPoint bytesSent;
     private final DefragMeters defrags;
-    private final LongAdder unaryCalls = new LongAdder();
     private final MetricFamily<CounterDataPoint> clientRequests;
     private final MetricFamily<DistributionDataPoint> ranges;
     private final DistributionDataPoint successfulRanges;
@@ -135,8 +128,8 @@ final class ApiMeters implements ApiMetrics {
         var rejected = registry.counters(
                 "actd_requests_rejected_total", "Calls rejected by overload, a rate limit or a quota.", "class");
         for (var priority : Priority.values()) {
-            queueTimes.put(priority, waits.with(ClientGauges.label(priority)));
-            rejections.put(priority, rejected.with(ClientGauges.label(priority)));
+            queueTimes.put(priority, waits.with(label(priority)));
+            rejections.put(priority, rejected.with(label(priority)));
         }
         checks = registry.counters(
                 "etcd_server_healthchecks_total", "Health checks, by result.", "type", "name", "status");
@@ -194,24 +187,15 @@ final class ApiMeters implements ApiMetrics {
         Objects.requireNonNull(rejections.get(priority)).inc();
     }
 
-    long calls() {
-        return unaryCalls.sum();
+    void bind(RequestProcessor processor) {
+        registry.gauges("actd_scheduler_waiting", "Tasks that wait for their turn.", List.of("class"), series -> {
+            for (var priority : Priority.values())
+                series.call(processor.scheduler().waiting(priority), label(priority));
+        });
     }
 
-    long rejectedCalls() {
-        return rejections.values().stream()
-                .mapToLong(CounterDataPoint::getLongValue)
-                .sum();
-    }
-
-    /** The number of requests in each bucket of {@link HistogramBuckets#B1}, and above the last. */
-    long[] latencies() {
-        var counts = new long[HistogramBuckets.B1.bounds().size() + 1];
-        for (var series : ((HistogramSnapshot) requests.collect()).getDataPoints()) {
-            for (int i = 0; i < counts.length; i++)
-                counts[i] += series.getClassicBuckets().getCount(i);
-        }
-        return counts;
+    private static String label(Priority priority) {
+        return priority.name().toLowerCase(Locale.ROOT);
     }
 
     @Override
@@ -224,7 +208,6 @@ final class ApiMeters implements ApiMetrics {
         /** The method's name in log lines; empty for streams, which are never logged as slow. */
         private final String unaryName;
 
-        private final boolean counted;
         private final CounterDataPoint startedCount;
         private final List<CounterDataPoint> byCode = new ArrayList<>();
         private final CounterDataPoint received;
@@ -237,7 +220,6 @@ final class ApiMeters implements ApiMetrics {
             String[] labels = {kind.label(), service, method};
             var request = REQUESTS.get(method);
             this.unaryName = kind == RpcType.UNARY ? "/" + service + "/" + method : "";
-            this.counted = !unaryName.isEmpty() && !UNCOUNTED.contains(method);
             this.startedCount = started.with(labels);
             for (var code : GrpcStatus.NAMES) byCode.add(handled.with(kind.label(), service, method, code));
             this.received = messagesReceived.with(labels);
@@ -258,7 +240,6 @@ final class ApiMeters implements ApiMetrics {
             byCode.get(code).inc();
             if (startNanos == 0) return;
             long nanos = System.nanoTime() - startNanos;
-            if (counted) unaryCalls.increment();
             if (times != null) times.observe(nanosToSeconds(nanos));
             var requestTimes = code == 0 ? successTimes : failureTimes;
             if (requestTimes != null) requestTimes.observe(nanosToSeconds(nanos));

@@ -158,17 +158,9 @@ final class MemberMeters implements MemberMetrics {
         snapshots = new SnapshotMeters(registry);
     }
 
-    DistributionDataPoint fsyncs() {
-        return walFsync;
-    }
-
     long pendingFsyncMillis() {
         long start = fsyncStartNanos;
         return start == 0 ? 0 : (System.nanoTime() - start) / 1_000_000;
-    }
-
-    long watcherCount() {
-        return (long) watchers.get();
     }
 
     @Override

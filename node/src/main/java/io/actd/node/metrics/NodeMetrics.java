@@ -3,7 +3,6 @@ package io.actd.node.metrics;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerMetrics;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.metrics.MetricRegistry;
@@ -11,14 +10,10 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.log.LogOutput;
 import io.actd.node.tracing.Tracing;
 import io.actd.protocol.extension.MembershipEvent;
-import io.actd.protocol.peer.PeerProto.CertificateValidity;
 import io.actd.requests.RequestProcessor;
 import java.lang.management.ManagementFactory;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
-import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,9 +103,9 @@ public final class NodeMetrics {
         member.membershipListener = listener;
     }
 
-    /** Registers the gauges of queues and clients. Call it at most once. */
+    /** Registers the gauges of the scheduler's queues. Call it at most once. */
     public void bindClients(RequestProcessor processor) {
-        new ClientGauges(registry, processor).register();
+        api.bind(processor);
     }
 
     /** Binds the gauges of the member's state, which report 0 until then. */
@@ -118,12 +113,8 @@ public final class NodeMetrics {
         gauges.bind(running);
     }
 
-    /** Returns a task that adds a sample to the member's history. It may block, and must not run concurrently. */
-    public Runnable sampler(
-            MemberApi running,
-            MemberConfig config,
-            IntSupplier connections,
-            Supplier<List<CertificateValidity>> certificates) {
-        return new Sampler(api, member, running, config, connections, certificates);
+    /** Returns for how long the current sync of the WAL has been running; 0 if there is none. */
+    public long pendingFsyncMillis() {
+        return member.pendingFsyncMillis();
     }
 }

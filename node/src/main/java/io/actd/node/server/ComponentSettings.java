@@ -1,6 +1,5 @@
 package io.actd.node.server;
 
-import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.actd.actors.member.MemberConfig;
@@ -67,10 +66,6 @@ final class ComponentSettings {
                 config.api().connections(),
                 config.api().httpAccess(),
                 config.api().features(),
-                ByteString.copyFromUtf8(
-                        config.flags().isDeclared("service-prefix")
-                                ? config.flags().text("service-prefix")
-                                : ""),
                 security.auth(),
                 audit(config, security),
                 extensions);

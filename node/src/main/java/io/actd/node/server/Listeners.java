@@ -2,6 +2,7 @@ package io.actd.node.server;
 
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PekkoCluster;
+import io.actd.extensions.NodeStatus;
 import io.actd.extensions.Url;
 import io.actd.grpc.ApiServer;
 import io.actd.grpc.TrafficType;
@@ -18,7 +19,6 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.LimitReporter;
 import io.actd.requests.RequestProcessor;
-import io.actd.requests.activity.ActivityListener;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -41,7 +41,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -123,7 +122,6 @@ final class Listeners {
     RequestProcessor bindMember(MemberApi member) {
         var processor = ApiServer.processor(system, member, apiConfig, metrics.api());
         metrics.bindClients(processor);
-        member.events().history().bindActivity(ActivityListener.activityOf(processor)::report);
         endpoints = HttpEndpoints.withoutGateway(
                 processor,
                 apiConfig,
@@ -133,24 +131,11 @@ final class Listeners {
         return processor;
     }
 
-    /** Samples the metrics, including the connections and certificates of these listeners, until the metrics ports close. */
-    void startSampling(MemberApi member) {
-        var interval = system.settings().config().getDuration("actd.sample-interval");
-        var sampler = metrics.sampler(
-                member,
-                config.member(),
-                () -> clientPorts.stream().mapToInt(ClientPort::connectionCount).sum(),
-                security::certificates);
-        var timer = system.scheduler()
-                .scheduleWithFixedDelay(
-                        interval.dividedBy(10),
-                        interval,
-                        sampler,
-                        system.dispatchers().lookup(DispatcherSelector.blocking()));
-        stops.add(() -> {
-            timer.cancel();
-            return CompletableFuture.completedFuture(Done.getInstance());
-        });
+    /** Returns the current figures for the extensions. It reads the certificate files, and so may block. */
+    NodeStatus status() {
+        int connections =
+                clientPorts.stream().mapToInt(ClientPort::connectionCount).sum();
+        return new NodeStatus(connections, metrics.pendingFsyncMillis(), security.certificates());
     }
 
     /** True from the moment the last client port is open until a shutdown begins. */

@@ -277,15 +277,14 @@ public final class Node {
         metrics.bind(openedMember);
         var processor = listeners.bindMember(openedMember);
         this.processor = processor;
-        var forExtensions =
-                new OpenedMember(system, memberConfig, openedMember, processor, restart, () -> readyMember() != null);
+        var forExtensions = new OpenedMember(
+                system, memberConfig, openedMember, processor, restart, () -> readyMember() != null, listeners::status);
         runStartTasks(extensions::opened, forExtensions);
         ApiServer clients;
         try {
             clients = listeners.prepareClients(processor);
             addShutdownTasks(openedMember, clients);
             host.beforeServing(restarter::stop);
-            listeners.startSampling(openedMember);
             listeners.serveStatusWithoutLeader(clients, openedMember, ready);
         } finally {
             await(ready); // if the member has failed meanwhile, report that failure instead
@@ -308,6 +307,11 @@ public final class Node {
     /** Returns the request processor of the running member. */
     public RequestProcessor processor() {
         return Objects.requireNonNull(current().processor);
+    }
+
+    /** Returns the object that an extension of the running member has offered. */
+    public <T> Optional<T> find(Class<T> type) {
+        return current().extensions.find(type);
     }
 
     private void restart(Callable<Node> launch) {

@@ -28,7 +28,8 @@ public final class WalExtension implements Extension {
         if (!wal.compareAndSet(null, open)) throw new IllegalStateException("a log is registered already");
     }
 
-    Wal wal() {
+    /** Returns the registered WAL. Everybody but the journal may only read from it. */
+    public Wal wal() {
         var open = wal.get();
         if (open == null) throw new IllegalStateException("no log is registered with this actor system");
         return open;

@@ -9,15 +9,11 @@ import io.actd.protocol.api.AuthenticateResponse;
 import io.actd.protocol.api.InternalAuthenticateRequest;
 import io.actd.requests.Call;
 import io.actd.requests.JwtClaims;
-import io.actd.requests.Procedure;
 import io.actd.requests.RpcException;
 import io.actd.requests.TokenProvider;
 import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.auth.TokenAdd;
 import io.actd.statemachine.operation.AuthInfo;
-import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
-import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -26,7 +22,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param attempt from 1; the login starts again if users or roles change while the password is checked
  */
-public record Authenticate(AuthenticateRequest request, int attempt) implements Procedure {
+public record Authenticate(AuthenticateRequest request, int attempt) implements Login {
     private static final int MAX_ATTEMPTS = 5;
 
     /** Creates the first attempt. */
@@ -41,42 +37,16 @@ public record Authenticate(AuthenticateRequest request, int attempt) implements 
     }
 
     @Override
-    public void validate(RequestLimits limits) {}
-
-    /** Anybody may try, also with an expired token. */
-    @Override
-    public void authorize(Permissions caller, State state) {}
-
-    /** Passwords have their own threads, and tokens their own budget. */
-    @Override
-    public Cost cost(State state) {
-        return Cost.LOOKUP;
-    }
-
-    @Override
     public CompletionStage<Message> execute(Call call) {
         var auth = call.member().state().auth();
         var config = call.processor().settings().auth();
-        return checkPassword(request.getName(), request.getPassword(), auth, call)
+        return Login.checkPassword(request.getName(), request.getPassword(), auth, call)
                 .thenCompose(checked -> switch (config.tokens()) {
                     case TokenProvider.Simple simple ->
                         replicate(call.processor().settings().passwords().newToken(), auth, call);
                     case TokenProvider.Jwt jwt -> sign(jwt, auth, call);
                     case TokenProvider.None none -> throw new RequestException(EtcdError.AUTH_FAILED);
                 });
-    }
-
-    /** Throws, or returns a stage that fails, unless the user has this password in {@code auth}. */
-    static CompletionStage<Void> checkPassword(String name, String password, AuthState auth, Call call) {
-        var user = auth.user(name);
-        EtcdError.AUTH_NOT_ENABLED.throwIf(!auth.enabled());
-        if (user == null) throw new RequestException(EtcdError.AUTH_FAILED);
-        EtcdError.NO_PASSWORD_USER.throwIf(user.getOptions().getNoPassword());
-        return call.processor()
-                .settings()
-                .passwords()
-                .matches(password, user.getPassword().toStringUtf8(), call)
-                .thenAccept(matches -> EtcdError.AUTH_FAILED.throwIf(!matches));
     }
 
     /** A simple token goes through the log, because all members must know it. */

@@ -1,7 +1,5 @@
 package io.actd.requests.cluster;
 
-import com.google.common.collect.Lists;
-import io.actd.actors.member.MemberApi;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.RequestId;
@@ -9,9 +7,6 @@ import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
-import io.actd.protocol.extension.ClusterStatusRequest;
-import io.actd.protocol.extension.ClusterStatusResponse;
-import io.actd.protocol.extension.MemberStatus;
 import io.actd.requests.Call;
 import io.actd.requests.Caller;
 import io.actd.requests.Procedure;
@@ -84,50 +79,6 @@ public interface StatusReport extends Procedure {
                         (id == 0 ? "" : "memberID:" + Long.toUnsignedString(id) + " ") + "alarm:" + alarm.getAlarm());
             }
             return CompletableFuture.completedFuture(response.build());
-        }
-    }
-
-    /** ClusterStatus: all members, as this one sees them. */
-    record OfCluster(ClusterStatusRequest request) implements StatusReport {
-
-        @Override
-        public Policy policy() {
-            return Policy.read(Priority.STATUS, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
-        }
-
-        @Override
-        public CompletionStage<ClusterStatusResponse> execute(Call call) {
-            return call.member()
-                    .statuses()
-                    .thenApply(all -> withLocalState(
-                            ClusterStatusResponse.newBuilder()
-                                    .addAllMembers(
-                                            Lists.transform(all, status -> withLocalView(status, call.member()))),
-                            call));
-        }
-
-        private static MemberStatus withLocalView(MemberStatus status, MemberApi self) {
-            long id = status.getMember().getID();
-            var result = status.toBuilder();
-            var pekko = self.reachability();
-            if (pekko.joined()) result.setPekkoState(id == self.memberId() ? "Up" : pekko.stateOf(id));
-            return result.build();
-        }
-
-        private static ClusterStatusResponse withLocalState(ClusterStatusResponse.Builder response, Call call) {
-            var settings = call.processor().settings();
-            var state = call.member().state();
-            state.members().rules().describe(response);
-
-            return response.setHeader(call.state().header())
-                    .setLeader(call.member().status().leader())
-                    .addAllAlarms(state.alarms().active(AlarmType.NONE))
-                    .setKeys(state.store().keyCount())
-                    .setDbSize(state.maintenance().dbSizeBytes())
-                    .setDbSizeQuota(Math.max(0, settings.limits().quotaBytes()))
-                    .setStarting(!call.member().events().isCaughtUp())
-                    .setServicePrefix(settings.servicePrefix().toStringUtf8())
-                    .build();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.actd.requests.maintenance;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.member.MemberApi;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
@@ -77,7 +78,7 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
         return new PullSource.Cursor<>(
                 () -> {
                     var chunks = next(snapshot, version);
-                    if (chunks == null) member.events().onSnapshotDownloaded();
+                    if (chunks == null) member.listener().onEvent(new MemberEvent.SnapshotDownloaded());
                     return chunks;
                 },
                 () -> member.blockingExecutor().execute(snapshot::close));

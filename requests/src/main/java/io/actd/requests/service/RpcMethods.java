@@ -48,12 +48,7 @@ import io.actd.protocol.election.LeaderRequest;
 import io.actd.protocol.election.ProclaimRequest;
 import io.actd.protocol.election.ResignRequest;
 import io.actd.protocol.extension.ChangesRequest;
-import io.actd.protocol.extension.ClientActivityRequest;
-import io.actd.protocol.extension.ClusterStatusRequest;
-import io.actd.protocol.extension.DiagnoseRequest;
-import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.RevisionAtRequest;
-import io.actd.protocol.extension.StatusAuthenticateRequest;
 import io.actd.protocol.extension.TransferLeadershipRequest;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.lock.LockRequest;
@@ -62,9 +57,7 @@ import io.actd.requests.Caller;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.auth.Authenticate;
 import io.actd.requests.auth.HashPassword;
-import io.actd.requests.auth.StatusAuthenticate;
 import io.actd.requests.cluster.ClusterChange;
-import io.actd.requests.cluster.Diagnose;
 import io.actd.requests.cluster.Downgrade;
 import io.actd.requests.cluster.StatusReport;
 import io.actd.requests.kv.RangeStream;
@@ -74,9 +67,7 @@ import io.actd.requests.lease.LeaseQuery;
 import io.actd.requests.lock.ElectionLeader;
 import io.actd.requests.lock.Observe;
 import io.actd.requests.lock.QueueChange;
-import io.actd.requests.maintenance.ClientActivity;
 import io.actd.requests.maintenance.PhysicalCompact;
-import io.actd.requests.maintenance.ReadLog;
 import io.actd.requests.maintenance.SnapshotDownload;
 import io.actd.requests.maintenance.StoreScan;
 import io.actd.statemachine.alarm.AlarmChange;
@@ -190,14 +181,6 @@ public final class RpcMethods {
                 "Undo",
                 UndoRequest.getDefaultInstance(),
                 (undo, caller) -> undo.getDryRun() ? new UndoPreview(undo, caller.deadlineNanos()) : new Undo(undo)));
-        add("StatusAuthenticate", StatusAuthenticateRequest.getDefaultInstance(), StatusAuthenticate::new);
-        add("Diagnose", DiagnoseRequest.getDefaultInstance(), Diagnose::new);
-        add(RpcMethod.of("ClientActivity", ClientActivityRequest.getDefaultInstance(), ClientActivity::new)
-                .at("/v3/actd/clients"));
-        add(RpcMethod.of("ReadLog", ReadLogRequest.getDefaultInstance(), ReadLog::new)
-                .at("/v3/actd/log"));
-        add(RpcMethod.of("ClusterStatus", ClusterStatusRequest.getDefaultInstance(), StatusReport.OfCluster::new)
-                .at("/v3/actd/status"));
     }
 
     /** The methods by their names, by the full names of their services. */

@@ -164,7 +164,7 @@ public final class RevisionTimes {
     }
 
     /** Returns the time by which a revision was written, or 0 if it is unknown. */
-    synchronized long millisOf(long revision) {
+    public synchronized long millisOf(long revision) {
         for (var chunk : chunks.reversed()) {
             if (revision <= chunk.afterRevision) continue;
             for (var span : chunk.spans) if (revision <= span.revision()) return span.lastMillis();

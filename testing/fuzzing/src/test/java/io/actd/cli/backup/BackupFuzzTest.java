@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.Message;
+import io.actd.extensions.backup.AppliedLog;
 import io.actd.fuzzing.FuzzTarget;
 import io.actd.fuzzing.MessageGenerator;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.extension.ReadLogResponse;
-import io.actd.statemachine.snapshot.AppliedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

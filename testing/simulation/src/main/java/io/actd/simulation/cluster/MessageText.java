@@ -1,6 +1,7 @@
 package io.actd.simulation.cluster;
 
 import io.actd.actors.peer.PeerMessage;
+import io.actd.protocol.extension.MemberStatus;
 import io.actd.raft.EntryId;
 import io.actd.raft.Message;
 
@@ -18,11 +19,9 @@ final class MessageText {
                     case PeerMessage.SnapshotAck ack -> mix(102, ack.nextSeq(), ack.complete() ? 1 : 0);
                     case PeerMessage.Alive alive -> 103;
                     case PeerMessage.Leaving leaving -> 106;
-                    case PeerMessage.StatusRequest request -> 110;
-                    case PeerMessage.ReportRequest request -> 112;
-                    case PeerMessage.ReportResponse response -> 113;
-                    case PeerMessage.StatusResponse response ->
-                        mix(111, response.status().getAppliedIndex(), 0);
+                    case PeerMessage.Query query -> 110;
+                    case PeerMessage.QueryResponse response ->
+                        mix(111, response.body() instanceof MemberStatus status ? status.getAppliedIndex() : 0, 0);
                     case PeerMessage.CorruptionCheck check -> mix(108, check.hashCode(), 0);
                     case PeerMessage.RepeatedProposal repeated -> mix(109, digest(repeated.proposal()), 0);
                     case PeerMessage.ProposalsRejected rejected ->
@@ -85,10 +84,10 @@ final class MessageText {
                         "SnapshotAck #" + ack.nextSeq() + (ack.complete() ? " complete" : "") + ack.failure();
                     case PeerMessage.Alive alive -> "Alive";
                     case PeerMessage.Leaving leaving -> "Leaving";
-                    case PeerMessage.StatusRequest request -> "StatusRequest";
-                    case PeerMessage.StatusResponse response -> "StatusResponse";
-                    case PeerMessage.ReportRequest request -> "ReportRequest";
-                    case PeerMessage.ReportResponse response -> "ReportResponse";
+                    case PeerMessage.Query query ->
+                        "Query " + query.body().getClass().getSimpleName();
+                    case PeerMessage.QueryResponse response ->
+                        response.body().getClass().getSimpleName();
                     case PeerMessage.CorruptionCheck check -> check.toString();
                     case PeerMessage.RepeatedProposal repeated -> "again " + of(repeated.proposal());
                     case PeerMessage.ProposalsRejected rejected ->

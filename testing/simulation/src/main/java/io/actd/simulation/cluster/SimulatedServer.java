@@ -1,6 +1,5 @@
 package io.actd.simulation.cluster;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
 import io.actd.grpc.config.ApiExtensions;
@@ -55,13 +54,7 @@ public final class SimulatedServer {
         this.process = process;
         this.materializer = materializer;
         var settings = new RequestSettings(
-                "simulated",
-                electionTimeout,
-                LIMITS,
-                true,
-                ByteString.EMPTY,
-                AuthConfig.DEFAULTS,
-                new PlainPasswords());
+                "simulated", electionTimeout, LIMITS, true, AuthConfig.DEFAULTS, new PlainPasswords());
         this.processor = new RequestProcessor(
                 Adapter.toTyped(materializer.system()),
                 member,

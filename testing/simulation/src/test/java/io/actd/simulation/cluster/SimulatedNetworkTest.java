@@ -6,6 +6,7 @@ import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerListener;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
+import io.actd.protocol.peer.PeerProto;
 import io.actd.simulation.cluster.SimulatedNetwork.Link;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.Trace;
@@ -49,8 +50,8 @@ class SimulatedNetworkTest {
     /** Lets both members send a message, and returns the senders of those that arrive. */
     private List<Long> exchange() {
         arrivedFrom.clear();
-        first.send(new PeerMessage.Leaving(1, 2, List.of()));
-        second.send(new PeerMessage.Leaving(2, 1, List.of()));
+        first.send(new PeerMessage.Leaving(1, 2, PeerProto.Leaving.getDefaultInstance()));
+        second.send(new PeerMessage.Leaving(2, 1, PeerProto.Leaving.getDefaultInstance()));
         long later = queue.now() + 1_000_000_000L;
         while (queue.step(later)) {}
         return arrivedFrom.stream().sorted().toList();
@@ -93,9 +94,9 @@ class SimulatedNetworkTest {
     @Test
     void restartedProcess_overtakesMessagesOfPredecessor() {
         var slow = network.addFaults(SLOW_BY_A_SECOND, FIRST_TO_SECOND::equals);
-        first.send(new PeerMessage.Leaving(1, 2, List.of()));
+        first.send(new PeerMessage.Leaving(1, 2, PeerProto.Leaving.getDefaultInstance()));
         network.removeFaults(slow);
-        open(1).send(new PeerMessage.Leaving(1, 2, List.of()));
+        open(1).send(new PeerMessage.Leaving(1, 2, PeerProto.Leaving.getDefaultInstance()));
         while (queue.step(10_000_000)) {}
         assertEquals(List.of(1L), arrivedFrom);
         while (queue.step(2_000_000_000L)) {}

@@ -1,0 +1,80 @@
+package io.actd.extensions.backup;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.actd.persistence.wal.Wal;
+import io.actd.persistence.wal.WalEntryReader;
+import io.actd.protocol.extension.ReadLogResponse;
+import io.actd.protocol.extension.ReadLogResponseOrBuilder;
+import io.actd.raft.Entry;
+import io.actd.raft.Payload;
+import io.actd.statemachine.CommandPayload;
+import io.actd.statemachine.StateMachine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+
+/**
+ * Serves ReadLog from a member's WAL. A snapshot and the entries after it determine all replicated state, so a backup that
+ * has both needs to know no command and no table. Thread-safe.
+ */
+public final class AppliedLog {
+    private static final int PAGE_BYTES = 1 << 20;
+
+    private final StateMachine state;
+    private final Wal wal;
+    private final WalEntryReader reader;
+    private final long incarnation;
+
+    /** Creates the reader for a member of the cluster incarnation with this ID. It needs no closing. */
+    AppliedLog(StateMachine state, Wal wal, long incarnation) {
+        this.state = state;
+        this.wal = wal;
+        this.reader = new WalEntryReader(wal);
+        this.incarnation = incarnation;
+    }
+
+    /**
+     * Returns the response without its header. Blocking I/O.
+     *
+     * @throws UncheckedIOException if the disk fails, or the WAL releases the entries meanwhile
+     */
+    synchronized ReadLogResponse.Builder read(long afterIndex) {
+        wal.retainSegments();
+        long revision = state.appliedRevision(); // before the index, which then includes it
+        long applied = state.appliedIndex();
+        var page = ReadLogResponse.newBuilder().setIncarnation(incarnation);
+        try {
+            var entries = afterIndex > 0 && afterIndex < applied
+                    ? reader.read(afterIndex + 1, applied, PAGE_BYTES).entries()
+                    : List.<Entry>of();
+            for (var entry : entries) page.addEntries(encode(entry));
+            page.setAfterIndex(entries.isEmpty() ? applied : afterIndex);
+            return page.setAppliedRevision(lastIndex(page) == applied ? revision : 0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A login becomes a no-op, because it contains a valid token and changes nothing that is stored. */
+    private static ReadLogResponse.Entry.Builder encode(Entry entry) {
+        var encoded = ReadLogResponse.Entry.newBuilder()
+                .setTerm(entry.term())
+                .setConfChange(entry.type() == Entry.Type.CONF_CHANGE);
+        if (!encoded.getConfChange() && CommandPayload.decode(entry.payload()).hasAuthenticate()) return encoded;
+        return encoded.setPayload(
+                UnsafeByteOperations.unsafeWrap(entry.payload().bytes()));
+    }
+
+    /** Returns the entry with this log index, which must be in the page. */
+    public static Entry entry(ReadLogResponse page, long index) {
+        var entry = page.getEntries((int) (index - page.getAfterIndex() - 1));
+        var type = entry.getConfChange() ? Entry.Type.CONF_CHANGE : Entry.Type.NORMAL;
+        return new Entry(
+                entry.getTerm(), index, type, Payload.of(entry.getPayload().toByteArray()));
+    }
+
+    /** Returns the index after which the next page begins. */
+    public static long lastIndex(ReadLogResponseOrBuilder page) {
+        return page.getAfterIndex() + page.getEntriesCount();
+    }
+}

@@ -1,0 +1,23 @@
+package io.actd.extensions.backup;
+
+import io.actd.extensions.Extension;
+import io.actd.extensions.MemberSetup;
+import io.actd.persistence.wal.WalExtension;
+import io.actd.protocol.extension.ReadLogRequest;
+import io.actd.requests.RpcMethod;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves {@link ReadLog}. */
+public final class BackupExtension implements Extension {
+    @Override
+    public void setUp(MemberSetup setup) {
+        var log = new CompletableFuture<AppliedLog>();
+        setup.onOpened(member -> log.complete(new AppliedLog(
+                member.api().state(),
+                WalExtension.get(member.system()).wal(),
+                member.api().disk().incarnation().id())));
+        setup.addMethod(
+                RpcMethod.of("ReadLog", ReadLogRequest.getDefaultInstance(), request -> new ReadLog(request, log::join))
+                        .at("/v3/actd/log"));
+    }
+}

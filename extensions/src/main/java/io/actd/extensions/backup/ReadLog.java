@@ -1,0 +1,48 @@
+package io.actd.extensions.backup;
+
+import io.actd.actors.api.MemberEvent;
+import io.actd.protocol.Feature;
+import io.actd.protocol.extension.ReadLogRequest;
+import io.actd.protocol.extension.ReadLogResponse;
+import io.actd.requests.Call;
+import io.actd.requests.Procedure;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.State;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Returns a page of the entries that this member has applied, for a continuous backup. If the request tells the age of the backup, the
+ * request is also published as an event, so that other extensions can report that age.
+ */
+public record ReadLog(ReadLogRequest request, Supplier<AppliedLog> log) implements Procedure {
+
+    @Override
+    public Policy policy() {
+        return Policy.read(Priority.BULK, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+    }
+
+    @Override
+    public void validate(RequestLimits limits) {}
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        caller.requireRoot();
+    }
+
+    @Override
+    public Cost cost(State state) {
+        return Cost.PAGE;
+    }
+
+    @Override
+    public CompletionStage<ReadLogResponse> execute(Call call) {
+        if (request.hasBackupAgeMillis()) call.member().listener().onEvent(new MemberEvent.FromExtension(request));
+        var page = log.get().read(request.getAfterIndex());
+        return CompletableFuture.completedFuture(
+                page.setHeader(call.member().header(call.member().state().appliedRevision()))
+                        .build());
+    }
+}

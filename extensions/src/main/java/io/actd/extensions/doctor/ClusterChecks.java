@@ -1,0 +1,231 @@
+package io.actd.extensions.doctor;
+
+import static io.actd.extensions.doctor.Findings.duration;
+import static io.actd.extensions.doctor.Findings.quoted;
+
+import com.google.protobuf.ByteString;
+import io.actd.extensions.timeline.Observation;
+import io.actd.protocol.ByteSizes;
+import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.extension.ClusterEvent;
+import io.actd.protocol.extension.Finding;
+import io.actd.protocol.extension.MemberStatus;
+import io.actd.protocol.extension.MetricSample;
+import io.actd.protocol.peer.PeerProto.MemberReport;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The checks of the cluster as a whole. */
+record ClusterChecks(Diagnosis cluster, Findings found) {
+    private static final int MAX_NAMES = 5;
+    private static final int FREQUENT_ELECTIONS = 3;
+    private static final Duration ELECTION_PERIOD = Duration.ofMinutes(15);
+    private static final long MANY_OLD_RECORDS = 100_000;
+    private static final Duration COMPACTION_PERIOD = Duration.ofHours(1);
+    private static final Duration MAX_BACKUP_AGE = Duration.ofMinutes(15);
+
+    void run() {
+        quorum();
+        voters();
+        secondCluster();
+        alarms();
+        elections();
+        cluster.massDeletes().forEach(this::massDelete);
+        compaction();
+        backup();
+    }
+
+    private void quorum() {
+        var voters = cluster.status().getMembersList().stream()
+                .filter(each -> !each.getMember().getIsLearner())
+                .toList();
+        // An added voter counts once it has started.
+        long quorum = voters.stream()
+                                .filter(each -> !each.getMember().getName().isEmpty())
+                                .count()
+                        / 2
+                + 1;
+        long reachable = voters.stream().filter(MemberStatus::getReachable).count();
+        // A leader that loses its quorum steps down, so a member that hears one only lacks connections of its own.
+        if (cluster.status().getLeader() != 0) return;
+        var evidence = cluster.observer() + " knows no leader. " + reachable + " of " + voters.size()
+                + " voters are reachable, and a leader needs " + quorum + ".";
+        if (reachable < quorum) {
+            var survivors = new Survivors(cluster.status());
+            found.add("no-quorum", "There is no quorum")
+                    .setCritical(true)
+                    .setEvidence(evidence + " " + survivors.describe())
+                    .setAdvice(
+                            "Start or reconnect the missing voters. If they are running, ask them too: they may have a quorum without "
+                                    + cluster.observer()
+                                    + ". Only if their data is lost for good, restore a backup, or stop all members and start "
+                                    + survivors.mostApplied().map(cluster::name).orElse("one")
+                                    + " once with --force-new-cluster.");
+        } else {
+            found.add("no-leader", "There is no leader")
+                    .setCritical(true)
+                    .setEvidence(evidence)
+                    .setAdvice(
+                            "If this lasts longer than an election, check the voters' disks and the connections between their peer URLs.");
+        }
+    }
+
+    /** With manual membership, nothing says how many voters are wanted. */
+    private void voters() {
+        var settings = cluster.status().getManaged().getSettings();
+        var members = cluster.status().getMembersList();
+        long voters = members.stream()
+                .filter(each -> !each.getMember().getIsLearner())
+                .count();
+        long missing = settings.getVoters() - voters;
+        if (missing <= 0) return;
+        long replicas = members.stream()
+                .filter(each -> each.getMember().getIsLearner()
+                        && each.getReachable()
+                        && each.getProblem().isEmpty())
+                .count();
+        var finding = found.add(
+                        "too-few-voters",
+                        "The cluster has " + voters + " of " + settings.getVoters() + " wanted voters")
+                .setEvidence("It has " + replicas + " healthy " + (replicas == 1 ? "replica" : "replicas")
+                        + " that could get a vote"
+                        + (settings.getPaused() ? ", and managed membership is paused." : "."))
+                .setAdvice((replicas < missing
+                                ? "Start " + (missing - replicas) + " more "
+                                        + (missing - replicas == 1 ? "member" : "members") + " with the usual flags. "
+                                : "")
+                        + "The leader promotes replicas once they have caught up"
+                        + (settings.getPaused() ? ", but not while it is paused." : "."));
+        if (settings.getPaused()) finding.addCommands("actdctl cluster resume");
+    }
+
+    private void secondCluster() {
+        var addresses = cluster.reports()
+                .flatMap(report -> report.getOtherIncarnationsList().stream())
+                .distinct()
+                .sorted()
+                .limit(MAX_NAMES)
+                .toList();
+        if (addresses.isEmpty()) return;
+        found.add(Diagnosis.secondCluster(
+                "Members of another cluster, or of another incarnation of this one, were just seen at the peer URLs "
+                        + String.join(", ", addresses) + "."));
+    }
+
+    private void massDelete(MassDelete delete) {
+        var prefix = delete.prefix() == null ? null : printableStart(delete.prefix());
+        var revisions = delete.lastRevision() == delete.afterRevision() + 1
+                ? "in revision " + delete.lastRevision()
+                : "in the revisions " + (delete.afterRevision() + 1) + " to " + delete.lastRevision();
+        var to = "--to " + delete.afterRevision();
+        var argument = prefix == null ? "PREFIX" : quoted(prefix);
+        found.add(
+                        "mass-delete",
+                        delete.keys() + " keys were deleted"
+                                + (prefix == null || prefix.isEmpty() ? "" : " under " + prefix))
+                .setEvidence("They were deleted " + revisions
+                        + (delete.unixMillis() == 0
+                                ? ""
+                                : ", " + duration(Math.max(0, cluster.unixMillis() - delete.unixMillis())) + " ago")
+                        + ". The store now has " + cluster.status().getKeys()
+                        + (cluster.status().getKeys() == 1 ? " key." : " keys."))
+                .setAdvice(
+                        "If this was a mistake, undo it before the next compaction, which may be an automatic one. The undo also reverts later changes to "
+                                + ("".equals(prefix) ? "all other keys" : "this prefix")
+                                + ", so read its preview before you confirm. If the delete was intended, this warning ends with the next compaction."
+                                + (prefix == null ? " Only a user who may read the prefix sees it here." : ""))
+                .addCommands("actdctl undo "
+                        + (prefix != null && prefix.startsWith("-") ? to + " -- " + argument : argument + " " + to));
+    }
+
+    /** Cuts a prefix before the first byte that an operator could not paste. */
+    private static String printableStart(ByteString prefix) {
+        return prefix.toStringUtf8().split("[\\p{C}\\uFFFD]", 2)[0];
+    }
+
+    private void alarms() {
+        alarm(AlarmType.NOSPACE, "Writes that need space are rejected").ifPresent(finding -> cluster.withCompaction(
+                        finding.setAdvice("Free space in the store, in the heap or on the disk."))
+                .addCommands("actdctl defrag --cluster")
+                .addCommands("actdctl alarm disarm"));
+        alarm(AlarmType.CORRUPT, "The members' data differs").ifPresent(finding -> finding.setAdvice(
+                        "Compare the hashes, and replace the member that differs. Disarm the alarm only afterwards.")
+                .addCommands("actdctl endpoint hashkv --cluster"));
+    }
+
+    private Optional<Finding.Builder> alarm(AlarmType type, String summary) {
+        var names = cluster.status().getAlarmsList().stream()
+                .filter(alarm -> alarm.getAlarm() == type)
+                .limit(MAX_NAMES)
+                .map(alarm -> cluster.name(alarm.getMemberID()))
+                .toList();
+        if (names.isEmpty()) return Optional.empty();
+        return Optional.of(found.add("alarm", summary)
+                .setCritical(true)
+                .setEvidence("Alarm " + type + " is active for " + String.join(", ", names) + "."));
+    }
+
+    /** The IDs are terms. A leader that steps down hands over, so its successor sees no failure. */
+    private void elections() {
+        var afterLoss = cluster.recent(ClusterEvent.Kind.LEADER_LOSS, ELECTION_PERIOD)
+                .map(loss -> Long.toString(Long.parseLong(loss.getId()) + 1))
+                .toList();
+        long count = cluster.recent(ClusterEvent.Kind.ELECTION, ELECTION_PERIOD)
+                .filter(election -> election.getFailure() || afterLoss.contains(election.getId()))
+                .count();
+        if (count < FREQUENT_ELECTIONS) return;
+        found.add("frequent-elections", "The leader changes often")
+                .setEvidence(count + " elections in the last " + duration(ELECTION_PERIOD.toMillis())
+                        + " followed the failure of a leader.")
+                .setAdvice(
+                        "Look for crashes, slow disks, packet loss and a lack of CPU. If pauses are unavoidable, restart all members with a longer timeout.")
+                .addCommands("actd FLAGS --election-timeout="
+                        + Math.min(50_000, 2 * cluster.electionTimeout().toMillis()));
+    }
+
+    /** Nothing is urgent here, so no compaction is advised that would end the chance to undo a recent mistake. */
+    private void compaction() {
+        if (cluster.massDeletes().stream()
+                .anyMatch(delete -> cluster.unixMillis() - delete.unixMillis() < COMPACTION_PERIOD.toMillis())) return;
+        if (cluster.recent(ClusterEvent.Kind.COMPACTION, COMPACTION_PERIOD)
+                .findAny()
+                .isPresent()) return;
+        // Only the leader compacts automatically.
+        var leader = cluster.observations()
+                .getOrDefault(cluster.status().getLeader(), Observation.NONE)
+                .report();
+        var store = leader.getResources();
+        boolean never = store.getCompactedRevision() <= 0;
+        if (store.getAutoCompaction() || (!never && leader.getUptimeSeconds() < COMPACTION_PERIOD.toSeconds())) return;
+        boolean halfFull = store.getDbSizeQuota() > 0 && store.getDbSize() > store.getDbSizeQuota() / 2;
+        if (store.getOldRecords() <= cluster.status().getKeys()
+                || (store.getOldRecords() < MANY_OLD_RECORDS && !halfFull)) return;
+        found.add("no-compaction", "The history is not compacted")
+                .setEvidence("The store of " + ByteSizes.text(store.getDbSize()) + " keeps " + store.getOldRecords()
+                        + " old versions of keys, and "
+                        + (never ? "was never compacted." : "was not compacted in the last hour."))
+                .setAdvice(
+                        "Restart the members with automatic compaction. Only changes within its retention can be undone from then on.")
+                .addCommands("actd FLAGS --auto-compaction-retention=1h");
+    }
+
+    /** A backup moves between members, so the most recent report counts. */
+    private void backup() {
+        var saved = cluster.reports()
+                .filter(report -> report.getSamplesCount() > 0)
+                .map(report -> report.getSamples(report.getSamplesCount() - 1))
+                .filter(MetricSample::hasBackupAgeSeconds)
+                .mapToLong(MetricSample::getBackupAgeSeconds)
+                .min();
+        long seconds = saved.orElse(cluster.reports()
+                .mapToLong(MemberReport::getBackupKnownSeconds)
+                .max()
+                .orElse(0));
+        if (seconds <= MAX_BACKUP_AGE.toSeconds()) return;
+        found.add("stale-backup", "The backup is out of date")
+                .setEvidence(
+                        "The continuous backup has reported nothing as saved for " + duration(seconds * 1000) + ".")
+                .setAdvice("Its log says whether it can write to its destination. If it has stopped, start it again.")
+                .addCommands("actdctl backup run DESTINATION");
+    }
+}

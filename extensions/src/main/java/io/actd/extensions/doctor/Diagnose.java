@@ -1,0 +1,55 @@
+package io.actd.extensions.doctor;
+
+import io.actd.extensions.timeline.Observation;
+import io.actd.extensions.timeline.Timeline;
+import io.actd.protocol.Feature;
+import io.actd.protocol.extension.ClusterStatusResponse;
+import io.actd.protocol.extension.DiagnoseRequest;
+import io.actd.protocol.extension.DiagnoseResponse;
+import io.actd.requests.Call;
+import io.actd.requests.cluster.StatusReport;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** Gathers the reports of all members, and returns their {@link Diagnosis}, events and samples. */
+public record Diagnose(DiagnoseRequest request, ClusterStatus clusterStatus, Timeline timeline)
+        implements StatusReport {
+    @Override
+    public Policy policy() {
+        return Policy.read(Priority.STATUS, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+    }
+
+    @Override
+    public CompletionStage<DiagnoseResponse> execute(Call call) {
+        boolean isRoot = call.permissions().isRoot();
+        var deletes = UndoableDeletes.of(call.state(), call.permissions());
+        var cluster = clusterStatus.execute(call);
+        var reports = timeline.reports().observeAll();
+        var scheduler = call.processor().scheduler();
+        // All callers get the reports at the same moment, so they take turns only afterwards.
+        return cluster.thenCompose(status -> reports.thenCompose(observations ->
+                scheduler.submit(call, Work.REPORT, () -> response(call, status, observations, deletes, isRoot))));
+    }
+
+    private DiagnoseResponse response(
+            Call call,
+            ClusterStatusResponse status,
+            Map<Long, Observation> observations,
+            List<MassDelete> deletes,
+            boolean isRoot) {
+        var history = timeline.history();
+        var events = history.events(status.getManaged());
+        long now = call.state().clock().epochMillis();
+        var electionTimeout = call.processor().settings().electionTimeout();
+        var diagnosis = new Diagnosis(status, observations, events, deletes, now, electionTimeout, isRoot);
+        var response = DiagnoseResponse.newBuilder()
+                .setHeader(status.getHeader())
+                .setUnixMillis(now)
+                .setIncarnation(call.member().disk().incarnation().id())
+                .addAllFindings(diagnosis.findings())
+                .addAllEvents(events);
+        if (request.hasSamplesAfter()) history.readSamples(request.getSamplesAfter(), response);
+        return response.build();
+    }
+}

@@ -1,0 +1,35 @@
+package io.actd.extensions.doctor;
+
+import io.actd.extensions.Extension;
+import io.actd.extensions.MemberSetup;
+import io.actd.extensions.OpenedMember;
+import io.actd.extensions.timeline.Timeline;
+import io.actd.protocol.extension.ClusterStatusRequest;
+import io.actd.protocol.extension.DiagnoseRequest;
+import io.actd.protocol.extension.StatusAuthenticateRequest;
+import io.actd.requests.RpcMethod;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves ClusterStatus and StatusAuthenticate. It also serves Diagnose if the timeline comes before it in the list of extensions. */
+public final class DoctorExtension implements Extension {
+    @Override
+    public void setUp(MemberSetup setup) {
+        var opened = new CompletableFuture<OpenedMember>();
+        setup.onOpened(opened::complete);
+        var flags = setup.flags();
+        var servicePrefix = flags.isDeclared("service-prefix") ? flags.text("service-prefix") : "/services/";
+        var noRequest = ClusterStatusRequest.getDefaultInstance();
+        var status = new ClusterStatus(
+                noRequest, servicePrefix, () -> opened.join().caughtUp().getAsBoolean());
+
+        setup.addMethod(
+                RpcMethod.of("ClusterStatus", noRequest, request -> status).at("/v3/actd/status"));
+        setup.addMethod(RpcMethod.of(
+                "StatusAuthenticate", StatusAuthenticateRequest.getDefaultInstance(), StatusAuthenticate::new));
+        setup.find(Timeline.class)
+                .ifPresent(timeline -> setup.addMethod(RpcMethod.of(
+                        "Diagnose",
+                        DiagnoseRequest.getDefaultInstance(),
+                        request -> new Diagnose(request, status, timeline))));
+    }
+}

@@ -1,0 +1,128 @@
+package io.actd.extensions.timeline;
+
+import static io.actd.extensions.timeline.EventRecorder.event;
+
+import io.actd.actors.api.RaftStatus;
+import io.actd.actors.api.TransferReason;
+import io.actd.protocol.extension.ClusterEvent;
+import io.actd.protocol.extension.ClusterEvent.Kind;
+import io.actd.statemachine.StateMachine;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the elections in which this member takes part. A vote request tells a transfer from a timeout, but only the former leader knows
+ * the reason for a transfer. Thread-safe.
+ */
+final class ElectionRecorder {
+    private final StateMachine state;
+    private final RecentHistory history;
+
+    /** The latest status that had a leader. */
+    private RaftStatus led = RaftStatus.STARTING;
+
+    private long campaignTerm;
+    private long transferTerm;
+
+    /** The reason for this member's latest attempt to hand over the term of {@link #led}. */
+    private @Nullable TransferReason transfer;
+
+    private @Nullable ClusterEvent handover;
+
+    ElectionRecorder(StateMachine state, RecentHistory history) {
+        this.state = state;
+        this.history = history;
+    }
+
+    /** Call it before this member tries to hand over its leadership. */
+    synchronized void onTransfer(TransferReason reason) {
+        if (led.isLeader()) transfer = reason;
+    }
+
+    /** Notes that a member campaigns for this term, and whether the leader has told it to. */
+    synchronized void onCampaign(long term, boolean isTransfer) {
+        campaignTerm = Math.max(campaignTerm, term);
+        if (isTransfer) transferTerm = term;
+    }
+
+    /** Call it when the leader or the term has changed. */
+    synchronized void onStatus(RaftStatus now) {
+        if (now.hasLeader() && now.term() != led.term()) {
+            if (now.isLeader() || now.term() == campaignTerm) recordElection(now);
+            led = now;
+            transfer = null;
+        } else if (!now.hasLeader()
+                && now.term() == led.term()
+                && state.membership().isVoter(led.leader())) {
+            onTransfer(TransferReason.LOST_QUORUM); // a leader that steps down tells a follower to campaign
+            var event = led.isLeader()
+                    ? event(
+                                    Kind.LEADER_LOSS,
+                                    name(led.leader()) + " stepped down",
+                                    describe(TransferReason.LOST_QUORUM))
+                            .setPrecedence(1)
+                    : event(Kind.LEADER_LOSS, name(history.memberId()) + " lost its leader", timeout());
+            history.addEvent(event.setId(Long.toString(now.term())).setFailure(true));
+        }
+    }
+
+    private void recordElection(RaftStatus now) {
+        var event = event(
+                        Kind.ELECTION,
+                        name(now.leader()) + " became the leader of term " + now.term(),
+                        "there was no leader after a start")
+                .setId(Long.toString(now.term()));
+        if (now.term() == transferTerm) {
+            boolean knowsFormer = led.hasLeader() && led.term() == now.term() - 1;
+            var cause = (knowsFormer ? name(led.leader()) : "the leader") + " handed over";
+            if (transfer == null || !knowsFormer) event.setCause(cause).setPrecedence(2);
+            else
+                handover = event.setCause(cause + ", because " + describe(transfer))
+                        .setPrecedence(3)
+                        .setFailure(isFailure(transfer))
+                        .build();
+        } else if (state.membership().isVoter(led.leader())) {
+            event.setCause(led.isLeader() ? name(led.leader()) + " had lost its quorum" : timeout())
+                    .setFailure(true)
+                    .setPrecedence(led.isLeader() ? 2 : 1);
+        } else if (led.hasLeader()) {
+            event.setCause(name(led.leader()) + " was no longer a voter").setPrecedence(1);
+        }
+        history.addEvent(event);
+    }
+
+    /** The election of the current leader, if this member has handed over to it. */
+    synchronized Optional<ClusterEvent> handover() {
+        return Optional.ofNullable(handover).filter(event -> event.getId().equals(Long.toString(led.term())));
+    }
+
+    synchronized boolean hasWon(long term) {
+        return led.isLeader() && led.term() == term;
+    }
+
+    private static String describe(TransferReason reason) {
+        return switch (reason) {
+            case REQUESTED -> "a client requested it";
+            case SHUTDOWN -> "it was shutting down";
+            case PLACEMENT -> "managed membership chose another leader";
+            case STALLED_DISK -> "its disk had stalled";
+            case CORRUPT_STORE -> "its store was corrupt";
+            case LOST_QUORUM -> "it had lost its quorum";
+        };
+    }
+
+    private static boolean isFailure(TransferReason reason) {
+        return switch (reason) {
+            case REQUESTED, SHUTDOWN, PLACEMENT -> false;
+            case STALLED_DISK, CORRUPT_STORE, LOST_QUORUM -> true;
+        };
+    }
+
+    private String timeout() {
+        return "no heartbeat from " + name(led.leader()) + " within the election timeout";
+    }
+
+    private String name(long id) {
+        return EventRecorder.name(state, id);
+    }
+}
