@@ -1,23 +1,27 @@
 package io.actd.requests;
 
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Message;
+import io.actd.actors.watch.SharedEvents;
+import io.actd.persistence.mvcc.Encoding;
 import io.actd.protocol.api.WatchResponse;
-import io.actd.protocol.mvcc.Event;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.apache.pekko.util.ByteString;
 
 /**
- * The wire format of responses. A watch response can also be encoded in parts: {@link #begin}, then
- * {@link #events} any number of times with a {@link #separator} between them, then {@link #end}.
+ * The wire format of streamed responses: gRPC's frames, or lines of JSON. Thread-safe.
+ *
+ * <p>A watch response with events is put together from pieces, so that streams can share the encoding of the events: {@link #begin},
+ * then {@link #events} any number of times with a {@link #separator} between them, then {@link #end}.
  */
-public interface ResponseFormat {
-    /** Encodes a message that is in memory. */
-    ByteString message(Message message);
+public interface ResponseFormat extends SharedEvents.Encoder {
+    /** Returns whether clients expect each message of a stream in an HTTP/1.1 chunk or a WebSocket frame of its own. */
+    boolean needsChunkPerMessage();
+
+    /** Encodes a message of a stream that is in memory, in one part or several. */
+    List<Encoding> message(ResponseBody message);
 
     /** Returns the function that converts each chunk of the protobuf encoding of a unary response with this type and length. */
-    UnaryOperator<byte[]> transcoder(Descriptor type, int sizeBytes);
+    UnaryOperator<Encoding> transcoder(Descriptor type, int sizeBytes);
 
     /**
      * Encodes the start of a watch response.
@@ -25,16 +29,11 @@ public interface ResponseFormat {
      * @param head the response without its events
      * @param sizeBytes the protobuf size of the whole response
      */
-    ByteString begin(WatchResponse head, int sizeBytes);
+    byte[] begin(WatchResponse head, int sizeBytes);
 
-    /**
-     * Encodes consecutive events.
-     *
-     * @param events at least one
-     */
-    byte[] events(List<Event> events);
+    /** Returns the bytes between two runs of events. */
+    byte[] separator();
 
-    ByteString separator();
-
-    ByteString end();
+    /** Returns the bytes after the last event. */
+    byte[] end();
 }

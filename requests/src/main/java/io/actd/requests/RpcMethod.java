@@ -5,13 +5,11 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.actd.protocol.api.WatchResponse;
 import io.actd.statemachine.operation.Operation;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,26 +71,5 @@ public record RpcMethod<Q extends Message>(
     @SuppressWarnings("unchecked") // a message's parser has the type of the message
     public Parser<Q> parser() {
         return DiscardUnknownFieldsParser.wrap((Parser<Q>) prototype.getParserForType());
-    }
-
-    /** Returns whether one message of the response stream can be too large for memory, as the events of a revision can. */
-    public boolean hasLargeMessages() {
-        return descriptor.getOutputType().equals(WatchResponse.getDescriptor());
-    }
-
-    /** Returns the wire encoding of a response stream. */
-    public Source<org.apache.pekko.util.ByteString, NotUsed> encode(
-            Source<ResponseBody, NotUsed> responses, ResponseFormat format) {
-        // flatMapConcat prefetches one response, and drops it if the call fails.
-        return hasLargeMessages()
-                ? responses.flatMapConcat(response -> response.chunks(format))
-                : responses.map(response -> format.message(response.message()));
-    }
-
-    /** Like {@link #encode}, but tells where each message begins and how long it is. */
-    public Source<MessagePart, NotUsed> encodeParts(Source<ResponseBody, NotUsed> responses, ResponseFormat format) {
-        return hasLargeMessages()
-                ? responses.flatMapConcat(response -> response.parts(format))
-                : responses.map(response -> MessagePart.whole(format.message(response.message())));
     }
 }

@@ -1,20 +1,18 @@
 package io.actd.requests;
 
 import com.google.protobuf.Message;
-import io.actd.persistence.mvcc.Encoding;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.range.ResponseReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.util.ByteString;
 
 /**
  * The response to a unary call, read from the store while it is sent.
@@ -27,7 +25,7 @@ record StoredBody(
         Runnable release,
         Executor reads,
         Function<Throwable, RpcException> errors)
-        implements ResponseBody {
+        implements ResponseBody.Streamed {
     private static final int CHUNKS_PER_TASK = 3;
 
     /** Measures the response, reserves the memory for its chunks, and then takes ownership of the reader. Blocking I/O. */
@@ -50,37 +48,17 @@ record StoredBody(
         return reader.skeleton();
     }
 
-    @Override
-    public boolean isStreamed() {
-        return true;
-    }
-
-    @Override
-    public Source<ByteString, NotUsed> chunks(ResponseFormat format) {
-        var encoder = format.transcoder(message().getDescriptorForType(), sizeBytes);
-        var cursor = new PullSource.Cursor<ByteString>(
-                () -> {
-                    var chunk = reader.next();
-                    return chunk == null ? null : ByteString.fromArrayUnsafe(encoder.apply(chunk.toByteArray()));
-                },
-                release);
-        return PullSource.of(() -> CompletableFuture.completedFuture(cursor), reads)
-                .filter(ByteString::nonEmpty)
-                .mapError(RuntimeException.class, errors::apply);
-    }
-
-    /** Copies each record once, from the cache to the connection. */
+    /** Over gRPC, this copies each record once, from the cache to the connection. */
     @Override
     public Source<Void, NotUsed> writeTo(ResponseSink sink, ResponseFormat format) {
-        var framer = format.transcoder(message().getDescriptorForType(), sizeBytes);
+        var transcoder = format.transcoder(message().getDescriptorForType(), sizeBytes);
         var cursor = new PullSource.Cursor<CompletionStage<Void>>(
                 () -> {
                     for (int count = 1; ; count++) {
                         var chunk = reader.next();
                         if (chunk == null) return null;
-                        var written =
-                                sink.write(Encoding.concat(List.of(Encoding.of(framer.apply(new byte[0])), chunk)));
-                        if (count == CHUNKS_PER_TASK || !written.isDone()) return written;
+                        var written = sink.write(transcoder.apply(chunk), 0);
+                        if (count == CHUNKS_PER_TASK || written.state() != Future.State.SUCCESS) return written;
                     }
                 },
                 release);

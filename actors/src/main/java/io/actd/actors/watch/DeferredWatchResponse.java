@@ -14,7 +14,7 @@ import java.util.List;
  * <p>Thread-safe. Reads block. They throw {@link io.actd.persistence.mvcc.ReadCompactedException} or {@link io.actd.persistence.backend.BackendClosedException}
  * if the store no longer has the events; the RPC must then fail.
  */
-public final class DeferredWatchResponse {
+public final class DeferredWatchResponse implements OutgoingResponse {
     /** The position after the last chunk. */
     public static final int END = Integer.MAX_VALUE;
 
@@ -42,12 +42,12 @@ public final class DeferredWatchResponse {
         this.extent = extent;
     }
 
-    /** The response without its events. */
+    @Override
     public WatchResponse head() {
         return head;
     }
 
-    /** The encoded size of the whole response. */
+    @Override
     public long sizeBytes() {
         return head.getSerializedSize() + extent.fieldBytes();
     }
@@ -72,7 +72,7 @@ public final class DeferredWatchResponse {
                 events, sub, page.rest().isEmpty() ? END : page.rest().from().subLimit());
     }
 
-    /** Reads the whole response into memory, which needs more than {@link #sizeBytes} of heap. */
+    @Override
     public WatchResponse readAll() {
         var whole = head.toBuilder();
         for (int position = start(); position != END; ) {

@@ -1,50 +1,65 @@
 package io.actd.actors.watch;
 
 import io.actd.actors.watch.WatchStream.Delivery;
-import io.actd.persistence.mvcc.RevisionEvents;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Buffers live deliveries for watches that are still reading history. The bound applies to the whole stream. */
+/**
+ * The live deliveries that one stream has received and not sent yet. Most are ready, and leave at once. Those for a watch that is
+ * still reading history are held until it has caught up, within a limit for the whole stream.
+ */
 final class LiveEventBuffer {
     private final WatchSettings settings;
-    private int count;
-    private long bytes;
+    private final Deque<Iterator<Delivery>> ready = new ArrayDeque<>(1);
+    private int heldCount;
+    private long heldBytes;
 
     LiveEventBuffer(WatchSettings settings) {
         this.settings = settings;
     }
 
-    /** Buffers a delivery; returns false if the buffer is full. */
-    boolean offer(Watcher watch, Delivery delivery) {
-        long size = heapBytes(delivery);
-        if (count >= settings.buffer().deliveries()
-                || bytes + size > settings.fairShare(settings.buffer().bytes())) return false;
+    /** Adds deliveries that are ready to be sent. */
+    void add(List<Delivery> deliveries) {
+        ready.add(deliveries.iterator());
+    }
+
+    /** Removes and returns the next delivery that is ready, or returns null if there is none. */
+    @Nullable
+    Delivery poll() {
+        while (!ready.isEmpty() && !ready.element().hasNext()) ready.remove();
+        return ready.isEmpty() ? null : ready.element().next();
+    }
+
+    /** Holds a delivery for a watch that is reading history. Returns false if the buffer is full. */
+    boolean hold(Watcher watch, Delivery delivery) {
+        long size = delivery.events().heapBytes();
+        if (heldCount >= settings.buffer().deliveries()
+                || heldBytes + size > settings.fairShare(settings.buffer().bytes())) return false;
         watch.held.add(delivery);
-        count++;
-        bytes += size;
+        heldCount++;
+        heldBytes += size;
         settings.budget().acquire(size);
         return true;
     }
 
-    private static long heapBytes(Delivery delivery) {
-        return delivery.bytes() + (long) delivery.events().size() * RevisionEvents.EVENT_OVERHEAD_BYTES;
-    }
-
-    /** Removes and returns the deliveries buffered for a watch, in order. */
-    List<Delivery> drain(Watcher watch) {
+    /** Removes and returns the deliveries that are held for a watch, in order. */
+    List<Delivery> takeHeld(Watcher watch) {
         var taken = List.copyOf(watch.held);
         watch.held.clear();
-        count -= taken.size();
+        heldCount -= taken.size();
         for (var delivery : taken) {
-            bytes -= heapBytes(delivery);
-            settings.budget().release(heapBytes(delivery));
+            heldBytes -= delivery.events().heapBytes();
+            settings.budget().release(delivery.events().heapBytes());
         }
         return taken;
     }
 
     /** Releases the memory when the stream stops. */
     void close() {
-        settings.budget().release(bytes);
-        bytes = 0;
+        settings.budget().release(heldBytes);
+        heldBytes = 0;
     }
 }

@@ -1,7 +1,9 @@
 package io.actd.actors.watch;
 
+import io.actd.actors.api.MemberMetrics;
 import io.actd.persistence.mvcc.RevisionEvents;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.statemachine.range.ResponseHeaders;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,8 +13,10 @@ import java.util.List;
  */
 final class ResponseQueue {
     private final WatchResponseSink sink;
+    private final ResponseHeaders headers;
     private final WatchSettings settings;
-    private List<WatchResponse> queue = new ArrayList<>();
+    private final MemberMetrics metrics;
+    private List<OutgoingResponse> queue = new ArrayList<>();
     private long bytes;
     /** True from sending a batch to the sink until it is delivered. */
     private boolean busy;
@@ -24,8 +28,10 @@ final class ResponseQueue {
      */
     private boolean paused;
 
-    ResponseQueue(WatchResponseSink sink, WatchSettings settings) {
+    ResponseQueue(WatchResponseSink sink, ResponseHeaders headers, WatchSettings settings, MemberMetrics metrics) {
         this.sink = sink;
+        this.headers = headers;
+        this.metrics = metrics;
         this.settings = settings;
     }
 
@@ -40,10 +46,22 @@ final class ResponseQueue {
         return capacity() > 0;
     }
 
+    /** Queues a response without events. */
     void add(WatchResponse response) {
-        queue.add(response);
-        long size =
-                response.getSerializedSize() + (response.getEventsCount() + 1L) * RevisionEvents.EVENT_OVERHEAD_BYTES;
+        add(response, SharedEvents.NONE);
+    }
+
+    /** Queues events of a watch. If its filters have left none, nothing is sent (spec W-13). */
+    void addEvents(Watcher watch, long headerRevision, SharedEvents events) {
+        if (events.list().isEmpty()) return;
+        watch.idle = false;
+        metrics.watchEventsSent(events.list().size());
+        add(WatchResponses.head(headers.at(headerRevision), watch.spec.id()), events);
+    }
+
+    private void add(WatchResponse head, SharedEvents events) {
+        queue.add(new OutgoingResponse.InMemory(head, events));
+        long size = head.getSerializedSize() + RevisionEvents.EVENT_OVERHEAD_BYTES + events.heapBytes();
         bytes += size;
         settings.budget().acquire(size);
     }
@@ -63,9 +81,11 @@ final class ResponseQueue {
     }
 
     /** Sends a response ahead of the queue. The sink must not be busy. */
-    void send(DeferredWatchResponse response) {
+    void sendNow(Watcher watch, DeferredWatchResponse response) {
+        watch.idle = false;
+        metrics.watchEventsSent(response.eventCount());
         busy = true;
-        sink.sendStored(response);
+        sink.send(List.of(response));
     }
 
     /** Records that the sink has delivered the last batch. */

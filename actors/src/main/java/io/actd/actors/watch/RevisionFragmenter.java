@@ -5,7 +5,6 @@ import io.actd.persistence.mvcc.HistoryReader;
 import io.actd.persistence.mvcc.HistoryReader.Span;
 import io.actd.persistence.mvcc.ReadRevision;
 import io.actd.protocol.api.WatchResponse;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +25,7 @@ final class RevisionFragmenter implements AutoCloseable {
     RevisionFragmenter(WatchSource source, WatchSpec spec, long revision, WatchSettings settings) {
         this.reader = source.store().get().history(revision, spec.prevKv());
         this.spec = spec;
-        this.head = WatchResponses.events(source.headers().at(revision), spec.id(), List.of());
+        this.head = WatchResponses.head(source.headers().at(revision), spec.id());
         this.settings = settings;
         reader.pin();
     }

@@ -295,8 +295,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private void onJoin(Join join) {
         var subscriber = subscribers.get(join.stream());
         if (subscriber == null) return;
-        if (publishedRevision == UNKNOWN)
-            publishedRevision = source.store().get().revision();
+        if (publishedRevision == UNKNOWN) publishedRevision = source.revision();
         synced.join(subscriber, join.number(), join.range());
         join.stream().tell(new WatchStream.Joined(join.number(), publishedRevision));
     }

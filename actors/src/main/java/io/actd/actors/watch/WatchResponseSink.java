@@ -3,7 +3,6 @@ package io.actd.actors.watch;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.WatchResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -12,24 +11,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers a stream's responses to its client. Called by one stream actor; no method may block or throw.
  *
- * <p>After {@link #send} or {@link #sendStored} the stream sends nothing more until it receives
+ * <p>After {@link #send} the stream sends nothing more until it receives
  * {@link WatchStream.Delivered}.
  */
 public interface WatchResponseSink {
     /** Sends a non-empty batch of responses, in order. */
-    void send(List<WatchResponse> responses);
+    void send(List<OutgoingResponse> responses);
 
     /** Returns a key that never changes, and is equal for the streams of one client. */
     default Object client() {
         return this;
-    }
-
-    /**
-     * Sends a response that is too large to keep in memory. The default reads it all at once, which suits only sinks
-     * that watch single keys.
-     */
-    default void sendStored(DeferredWatchResponse response) {
-        send(List.of(response.readAll()));
     }
 
     /**

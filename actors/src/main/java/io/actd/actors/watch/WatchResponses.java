@@ -4,8 +4,6 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchResponse;
-import io.actd.protocol.mvcc.Event;
-import java.util.List;
 import java.util.Objects;
 
 /** Builds the responses of a Watch stream. */
@@ -65,8 +63,9 @@ final class WatchResponses {
         return builder(header, id).build();
     }
 
-    static WatchResponse events(ResponseHeader header, long id, List<Event> events) {
-        return builder(header, id).addAllEvents(events).build();
+    /** The fields that precede the events of a response. */
+    static WatchResponse head(ResponseHeader header, long id) {
+        return builder(header, id).build();
     }
 
     private static WatchResponse.Builder builder(ResponseHeader header, long id) {

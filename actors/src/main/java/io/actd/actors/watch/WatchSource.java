@@ -17,6 +17,10 @@ import java.util.function.Supplier;
  * @param blocking runs the history reads
  */
 record WatchSource(Supplier<MvccStore> store, ResponseHeaders headers, Executor blocking, Clock clock) {
+    long revision() {
+        return store.get().revision();
+    }
+
     /** Reads from the store, and retries if the store was replaced during the read. */
     <T> T read(Function<MvccStore, T> read) {
         while (true) {

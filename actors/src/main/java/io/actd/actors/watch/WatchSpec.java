@@ -103,8 +103,7 @@ record WatchSpec(
     }
 
     private List<Event> select(List<Event> events, UnaryOperator<List<Event>> addPrevious) {
-        var selected =
-                puts && deletes ? events : events.stream().filter(this::wants).toList();
+        var selected = isFiltered() ? events.stream().filter(this::wants).toList() : events;
         try {
             return prevKv ? addPrevious.apply(selected) : selected;
         } catch (ReadCompactedException e) {
@@ -112,15 +111,13 @@ record WatchSpec(
         }
     }
 
+    boolean isFiltered() {
+        return !puts || !deletes;
+    }
+
     /** Spec W-13. */
     private boolean wants(Event event) {
         return event.getType() == Event.EventType.PUT ? puts : deletes;
-    }
-
-    static long heapBytes(List<Event> selected) {
-        long bytes = 0;
-        for (var event : selected) bytes += RevisionEvents.EVENT_OVERHEAD_BYTES + event.getSerializedSize();
-        return bytes;
     }
 
     /** Returns the heap usage of the result of {@link #select}, without reading any value. */

@@ -47,6 +47,11 @@ final class Watcher {
         this.next = spec.startRevision();
     }
 
+    /** Returns the revision for the header of a cancellation, which must not be ahead of the events that were sent (spec W-16). */
+    long cancelRevision(long storeRevision) {
+        return state == State.LIVE ? storeRevision : Math.min(storeRevision, next - 1);
+    }
+
     /** True if all events up to this revision were sent, and the watch does not begin at a later one (spec W-22). */
     boolean isCompleteAt(long published) {
         return state == State.LIVE && spec.startRevision() <= published;

@@ -10,7 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -159,21 +158,19 @@ final class WatcherGroup {
     }
 
     private void add(Interest interest, long revision, List<Event> gathered, Set<Subscriber> reached) {
-        var events = List.copyOf(gathered);
-        long bytes = events.stream().mapToLong(Event::getSerializedSize).sum();
-        var withPrevKv = new AtomicReference<@Nullable List<Event>>();
+        var events = new SharedEvents(List.copyOf(gathered));
         for (var registration : interest.registrations) {
             var subscriber = registration.subscriber();
             reached.add(subscriber);
-            subscriber.deliveries.add(new Delivery(registration.number(), revision, events, bytes, withPrevKv));
-            subscriber.deliveryBytes += bytes;
+            subscriber.deliveries.add(new Delivery(registration.number(), revision, events));
+            subscriber.deliveryBytes += events.sizeBytes();
             subscriber.routingBytes += routingBytes(events);
             routingBytes += routingBytes(events);
         }
     }
 
-    private static long routingBytes(List<Event> events) {
-        return DELIVERY_BYTES + (long) events.size() * REFERENCE_BYTES;
+    private static long routingBytes(SharedEvents events) {
+        return DELIVERY_BYTES + (long) events.list().size() * REFERENCE_BYTES;
     }
 
     /** Releases the memory of deliveries that were acknowledged or dropped. */

@@ -4,7 +4,9 @@ import static io.actd.actors.cluster.TestMember.awaitResult;
 import static io.actd.actors.cluster.TestMember.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.actd.actors.watch.OutgoingResponse;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchResponseSink;
 import io.actd.actors.watch.WatchStream;
@@ -43,8 +45,8 @@ class ClusterWatchTest {
         }
 
         @Override
-        public void send(List<WatchResponse> responses) {
-            for (var response : responses) {
+        public void send(List<OutgoingResponse> responses) {
+            for (var response : Lists.transform(responses, OutgoingResponse::readAll)) {
                 if (response.getCreated()) created.complete(response);
                 for (var event : response.getEventsList())
                     values.add(event.getKv().getValue().toStringUtf8());

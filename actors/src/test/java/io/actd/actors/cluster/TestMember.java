@@ -26,6 +26,7 @@ import io.actd.actors.peer.NoTls;
 import io.actd.actors.peer.PeerNetwork;
 import io.actd.actors.peer.PekkoCluster;
 import io.actd.actors.peer.TcpNetwork;
+import io.actd.actors.watch.OutgoingResponse;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchResponseSink;
 import io.actd.actors.watch.WatchStream;
@@ -335,9 +336,10 @@ public final class TestMember {
                 .tell(new WatchHub.Open(
                         new WatchResponseSink() {
                             @Override
-                            public void send(List<WatchResponse> responses) {
+                            public void send(List<OutgoingResponse> responses) {
                                 for (var response : responses) {
-                                    response.getEventsList()
+                                    response.readAll()
+                                            .getEventsList()
                                             .forEach(e -> values.add(
                                                     e.getKv().getValue().toStringUtf8()));
                                 }

@@ -29,6 +29,9 @@ final class WatchClient implements WatchResponseSink {
     /** Responses that were read from the store when they were sent. */
     final AtomicInteger stored = new AtomicInteger();
 
+    /** The events of the last response that was in memory. */
+    volatile SharedEvents lastEvents = SharedEvents.NONE;
+
     private volatile @Nullable ActorRef<WatchStream.Command> stream;
     private boolean reading = true;
     private @Nullable List<WatchResponse> unread;
@@ -44,18 +47,18 @@ final class WatchClient implements WatchResponseSink {
     }
 
     @Override
-    public synchronized void send(List<WatchResponse> responses) {
+    public synchronized void send(List<OutgoingResponse> responses) {
         if (unread != null) throw new AssertionError("a second batch before Delivered");
-        unread = responses;
+        unread = responses.stream().map(this::readAll).toList();
         if (reading) read();
     }
 
-    @Override
-    public void sendStored(DeferredWatchResponse response) {
+    private WatchResponse readAll(OutgoingResponse response) {
         var whole = response.readAll();
         assertEquals(whole.getSerializedSize(), response.sizeBytes());
-        stored.incrementAndGet();
-        send(List.of(whole));
+        if (response instanceof OutgoingResponse.InMemory inMemory) lastEvents = inMemory.events();
+        else stored.incrementAndGet();
+        return whole;
     }
 
     @Override

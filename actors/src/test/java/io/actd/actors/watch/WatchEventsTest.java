@@ -4,6 +4,7 @@ import static io.actd.actors.watch.WatchClient.watch;
 import static io.actd.actors.watch.WatchFixture.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -44,6 +45,21 @@ class WatchEventsTest {
                 put);
         var deleted = client.expect(0, "DELETE k@3").getEvents(0).getKv();
         assertEquals(KeyValue.newBuilder().setKey(bytes("k")).setModRevision(3).build(), deleted);
+    }
+
+    @Test
+    void watchesOfOneRange_shareTheEncodingOfTheirEvents() {
+        var other = fixture.open();
+        client.created(watch("k"));
+        other.created(watch("k"));
+        fixture.put("k", "v");
+        client.expect(0, "PUT k@2");
+        other.expect(0, "PUT k@2");
+
+        SharedEvents.Encoder format = events -> new byte[1];
+        SharedEvents.Encoder otherFormat = events -> new byte[2];
+        assertSame(client.lastEvents.encode(format), other.lastEvents.encode(format));
+        assertEquals(2, other.lastEvents.encode(otherFormat).length);
     }
 
     @Test

@@ -3,23 +3,13 @@ package io.actd.grpc.call;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
-import io.actd.requests.MessagePart;
 import io.actd.requests.ResponseBody;
-import io.actd.requests.ResponseSink;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import org.apache.pekko.NotUsed;
+import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.japi.Pair;
-import org.apache.pekko.stream.KillSwitches;
-import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Keep;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -38,21 +28,6 @@ public final class Exchanges {
      */
     public static final AttributeKey<Runnable> RELEASE = AttributeKey.create("release", Runnable.class);
 
-    /** The response attribute that a connection uses in place of a chunked entity, to save copies. */
-    public static final AttributeKey<DirectBody> DIRECT = AttributeKey.create("direct", DirectBody.class);
-
-    /** A body that is encoded in the buffers of its connection. */
-    public interface DirectBody {
-        /** Returns a source that writes the body to the sink, and emits only the last chunk with the trailers. */
-        Source<HttpEntity.ChunkStreamPart, ?> writeTo(ResponseSink sink);
-    }
-
-    /** The response attribute that an HTTP/1.1 connection uses in place of a chunked entity, to send one chunk for each message. */
-    public static final AttributeKey<Messages> MESSAGES = AttributeKey.create("messages", Messages.class);
-
-    /** The bytes of an entity, with the boundaries of its messages. */
-    public record Messages(Source<MessagePart, NotUsed> parts) {}
-
     /** The attribute of an HTTP/1.1 request that asks for a WebSocket. */
     public static final AttributeKey<Upgrade> UPGRADE = AttributeKey.create("upgrade", Upgrade.class);
 
@@ -60,15 +35,17 @@ public final class Exchanges {
     public record Upgrade(List<String> subprotocols) {}
 
     /** The attribute of the response that accepts an {@link #UPGRADE}. */
-    public static final AttributeKey<WebSocketFlow> WEB_SOCKET = AttributeKey.create("web-socket", WebSocketFlow.class);
+    public static final AttributeKey<WebSocketSession> WEB_SOCKET =
+            AttributeKey.create("web-socket", WebSocketSession.class);
 
     /**
      * What runs on a WebSocket.
      *
-     * @param flow receives the client's bytes with arbitrary boundaries, and emits lines of UTF-8, each of which becomes one frame
+     * @param serve receives the client's bytes with arbitrary boundaries, and sends lines of UTF-8, each of which becomes one frame
      */
-    public record WebSocketFlow(
-            Flow<ByteString, MessagePart, ?> flow, @Nullable String subprotocol) {}
+    public record WebSocketSession(
+            Function<Source<ByteString, ?>, StreamedBody> serve,
+            @Nullable String subprotocol) {}
 
     private Exchanges() {}
 
@@ -78,20 +55,6 @@ public final class Exchanges {
             body.resize(strict.getData().length());
         var release = body.release();
         return release == null ? response : response.addAttribute(RELEASE, release);
-    }
-
-    /**
-     * Starts a stream, and returns its first element, if there is one, and the rest. The HTTP status is known only then. If the
-     * client disconnects before, the stream is cancelled here; afterwards the connection cancels it.
-     */
-    public static <T> CompletionStage<Pair<List<T>, Source<T, NotUsed>>> begin(
-            Source<T, NotUsed> elements, HttpRequest request, Materializer materializer) {
-        var running = elements.viaMat(KillSwitches.single(), Keep.right())
-                .prefixAndTail(1)
-                .toMat(Sink.head(), Keep.both())
-                .run(materializer);
-        request.getAttribute(LIFETIME).ifPresent(exchange -> exchange.closed().thenRun(running.first()::shutdown));
-        return running.second();
     }
 
     /** Adds {@code Retry-After} to an HTTP error if its status has a retry hint. */

@@ -4,9 +4,10 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.Message;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
+import io.actd.grpc.call.StreamedBody;
+import io.actd.protocol.EtcdError;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
-import io.actd.requests.MessagePart;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcException;
@@ -17,12 +18,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
+import scala.jdk.javaapi.DurationConverters;
 
 /** The JSON gateway: decodes requests, passes them to the {@link io.actd.requests.RequestProcessor}, and encodes the responses. */
 public final class Gateway {
@@ -63,7 +66,7 @@ public final class Gateway {
             var socket = request.getAttribute(Exchanges.UPGRADE);
             if (socket.isPresent()) {
                 var response = WebSocket.open(
-                        socket.get(), request, (frames, caller) -> serveWebSocket(method, frames, caller));
+                        socket.get(), request, (frames, caller) -> streams.serveWebSocket(method, frames, caller));
                 return CompletableFuture.completedFuture(response);
             }
             if (!isPost(request)) throw new RpcException(WRONG_METHOD);
@@ -100,18 +103,14 @@ public final class Gateway {
     }
 
     private static HttpResponse encode(ResponseBody body, JsonHeaders headers) {
-        if (body.isStreamed()) return Exchanges.owning(body, JsonResponses.ok(body.chunks(JsonLines.INSTANCE)));
+        if (body instanceof ResponseBody.Streamed stored) {
+            StreamedBody json = sink -> stored.writeTo(sink, JsonLines.INSTANCE).collectType(ChunkStreamPart.class);
+            return Exchanges.owning(body, JsonResponses.ok(json));
+        }
         var json = JsonWriter.message(body.message());
         // A response with trailers is chunked, and its connection would not take over its memory.
         boolean trailers = headers.trailers() && json.length <= ResponseBody.CHUNK_BYTES;
         if (trailers) body.close();
         return Exchanges.owning(body, JsonResponses.ok(json, trailers));
-    }
-
-    /** A WebSocket serves only streams: the response to a unary call would come after its client has gone. */
-    private Source<MessagePart, ?> serveWebSocket(RpcMethod<?> method, Source<ByteString, ?> frames, Caller caller) {
-        return method.descriptor().isServerStreaming()
-                ? streams.serveWebSocket(method, frames, caller)
-                : Source.never();
     }
 }

@@ -1,29 +1,47 @@
 package io.actd.grpc.gateway;
 
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Message;
+import io.actd.persistence.mvcc.Encoding;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
+import io.actd.requests.ResponseBody;
 import io.actd.requests.ResponseFormat;
+import io.actd.requests.ResponseWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.apache.pekko.util.ByteString;
 
 /** One line of JSON for each message (spec wire.md §8.3). A line is the same whether it is encoded at once or in parts. */
 enum JsonLines implements ResponseFormat {
     INSTANCE;
 
-    private static final String LINE_END = "}}\n";
+    private static final byte[] RESULT_END = ascii("}}\n");
+    private static final byte[] EVENTS_START = ascii(",\"events\":[");
+    private static final byte[] EVENTS_END = ascii("]}}\n");
+    private static final byte[] SEPARATOR = ascii(",");
 
+    private static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** etcd3gw 2.7.0, for example, parses each chunk on its own (etcd#11372). */
     @Override
-    public ByteString message(Message message) {
-        return ByteString.fromArrayUnsafe(JsonWriter.result(message));
+    public boolean needsChunkPerMessage() {
+        return true;
     }
 
     @Override
-    public ByteString begin(WatchResponse head, int sizeBytes) {
-        // The head always has a header, and the events are the last field.
-        return message(head).dropRight(LINE_END.length()).concat(ByteString.fromString(",\"events\":["));
+    public List<Encoding> message(ResponseBody message) {
+        return ResponseWriter.split(JsonWriter.result(message.message()));
+    }
+
+    /** The head always has a header, and the events are the last field. */
+    @Override
+    public byte[] begin(WatchResponse head, int sizeBytes) {
+        var line = JsonWriter.result(head);
+        return Bytes.concat(Arrays.copyOf(line, line.length - RESULT_END.length), EVENTS_START);
     }
 
     @Override
@@ -38,17 +56,18 @@ enum JsonLines implements ResponseFormat {
     }
 
     @Override
-    public ByteString separator() {
-        return ByteString.fromString(",");
+    public byte[] separator() {
+        return SEPARATOR;
     }
 
     @Override
-    public ByteString end() {
-        return ByteString.fromString("]" + LINE_END);
+    public byte[] end() {
+        return EVENTS_END;
     }
 
     @Override
-    public UnaryOperator<byte[]> transcoder(Descriptor type, int sizeBytes) {
-        return JsonTranscoder.inParts(type, sizeBytes);
+    public UnaryOperator<Encoding> transcoder(Descriptor type, int sizeBytes) {
+        var toJson = JsonTranscoder.inParts(type, sizeBytes);
+        return chunk -> Encoding.of(toJson.apply(chunk.toByteArray()));
     }
 }

@@ -1,13 +1,12 @@
 package io.actd.grpc.gateway;
 
 import io.actd.grpc.call.Exchanges;
+import io.actd.grpc.call.StreamedBody;
 import io.actd.requests.GrpcStatus;
-import io.actd.requests.MessagePart;
 import java.util.List;
-import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCode;
@@ -47,21 +46,16 @@ final class JsonResponses {
 
     private JsonResponses() {}
 
-    /**
-     * @param trailers whether the client asked for trailers; the response is then chunked
-     */
+    /** @param trailers whether the client asked for trailers; the response is then chunked */
     static HttpResponse ok(byte[] json, boolean trailers) {
+        var bytes = ByteString.fromArrayUnsafe(json);
         return trailers
-                ? ok(Source.single(ByteString.fromArrayUnsafe(json)))
-                : OK.withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, ByteString.fromArrayUnsafe(json)));
+                ? ok(sink -> Source.single(ChunkStreamPart.create(bytes)))
+                : OK.withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, bytes));
     }
 
-    static HttpResponse ok(Source<ByteString, NotUsed> json) {
-        return OK.withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, json));
-    }
-
-    static HttpResponse stream(Source<MessagePart, NotUsed> lines) {
-        return ok(lines.map(MessagePart::bytes)).addAttribute(Exchanges.MESSAGES, new Exchanges.Messages(lines));
+    static HttpResponse ok(StreamedBody json) {
+        return StreamedBody.attach(OK, ContentTypes.APPLICATION_JSON, json);
     }
 
     /** The response to a stream that completed without a message. It has neither a content type nor metadata. */
@@ -74,14 +68,10 @@ final class JsonResponses {
         var json = JsonWriter.status(status);
         var response = failed(status);
         if (!trailers) return response.withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, json));
-        Source<HttpEntity.ChunkStreamPart, NotUsed> parts = Source.from(List.of(
-                HttpEntity.ChunkStreamPart.create(ByteString.fromArrayUnsafe(json)),
-                HttpEntity.ChunkStreamPart.createLast("", TRAILERS)));
-        return response.addHeader(TRAILER)
-                .withEntity(new org.apache.pekko.http.scaladsl.model.HttpEntity.Chunked(
-                        (org.apache.pekko.http.scaladsl.model.ContentType)
-                                (org.apache.pekko.http.javadsl.model.ContentType) ContentTypes.APPLICATION_JSON,
-                        scala(parts)));
+        var chunks = List.of(
+                ChunkStreamPart.create(ByteString.fromArrayUnsafe(json)), ChunkStreamPart.createLast("", TRAILERS));
+        return StreamedBody.attach(
+                response.addHeader(TRAILER), ContentTypes.APPLICATION_JSON, sink -> Source.from(chunks));
     }
 
     /** The response to a stream that failed before its first message. */
@@ -95,14 +85,5 @@ final class JsonResponses {
         return status.code() == GrpcStatus.UNAUTHENTICATED
                 ? response.addHeader(RawHeader.create("WWW-Authenticate", status.message()))
                 : response;
-    }
-
-    @SuppressWarnings("unchecked")
-    private static org.apache.pekko.stream.scaladsl.Source<
-                    org.apache.pekko.http.scaladsl.model.HttpEntity.ChunkStreamPart, Object>
-            scala(Source<HttpEntity.ChunkStreamPart, NotUsed> parts) {
-        return (org.apache.pekko.stream.scaladsl.Source<
-                        org.apache.pekko.http.scaladsl.model.HttpEntity.ChunkStreamPart, Object>)
-                (org.apache.pekko.stream.scaladsl.Source<?, ?>) parts.asScala();
     }
 }

@@ -2,17 +2,23 @@ package io.actd.grpc.gateway;
 
 import com.google.protobuf.Message;
 import io.actd.grpc.call.Exchanges;
+import io.actd.grpc.call.StreamedBody;
 import io.actd.requests.Caller;
-import io.actd.requests.MessagePart;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.ResponseBody;
+import io.actd.requests.ResponseSink;
+import io.actd.requests.ResponseWriter;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.japi.pf.PFBuilder;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -31,14 +37,22 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies) {
                         failure -> JsonResponses.failed(RpcException.of(failure).status(), headers.trailers()));
     }
 
+    /** The HTTP status depends on whether the call fails before its first response, so the stream starts before there is one. */
     private <Q extends Message> CompletionStage<HttpResponse> lines(
             RpcMethod<Q> method, Source<Q, NotUsed> messages, HttpRequest request, JsonHeaders headers) {
-        var lines = method.encodeParts(results(method, messages, headers.caller()), JsonLines.INSTANCE);
-        return Exchanges.begin(lines, request, bodies.materializer()).handle((started, failure) -> {
+        var running = results(method, messages, headers.caller())
+                .viaMat(KillSwitches.single(), Keep.right())
+                .prefixAndTail(1)
+                .toMat(Sink.head(), Keep.both())
+                .run(bodies.materializer());
+        request.getAttribute(Exchanges.LIFETIME)
+                .ifPresent(exchange -> exchange.closed().thenRun(running.first()::shutdown));
+        return running.second().handle((started, failure) -> {
             if (failure != null)
                 return JsonResponses.failedStream(RpcException.of(failure).status());
             if (started.first().isEmpty()) return JsonResponses.emptyStream();
-            return JsonResponses.stream(Source.from(started.first()).concat(withError(started.second())));
+            return JsonResponses.ok(
+                    sink -> write(Source.from(started.first()), sink).concatLazy(write(started.second(), sink)));
         });
     }
 
@@ -51,23 +65,22 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies) {
         }
     }
 
-    /** Adds the error of a failed stream as the last line. */
-    private static Source<MessagePart, NotUsed> withError(Source<MessagePart, NotUsed> lines) {
-        return lines.recover(new PFBuilder<Throwable, MessagePart>()
-                .matchAny(failure -> MessagePart.whole(error(failure)))
-                .build());
+    /** Writes one line for each response. If the stream fails, its error is the last line. */
+    private Source<ChunkStreamPart, NotUsed> write(Source<ResponseBody, NotUsed> responses, ResponseSink sink) {
+        return new ResponseWriter(sink, JsonLines.INSTANCE, bodies.materializer())
+                .writeAll(responses)
+                .collectType(ChunkStreamPart.class)
+                .recover(new PFBuilder<Throwable, ChunkStreamPart>()
+                        .matchAny(failure -> ChunkStreamPart.create(ByteString.fromArrayUnsafe(
+                                JsonWriter.error(RpcException.of(failure).status()))))
+                        .build());
     }
 
-    private static ByteString error(Throwable failure) {
-        return ByteString.fromArrayUnsafe(
-                JsonWriter.error(RpcException.of(failure).status()));
-    }
-
-    /** Returns the lines for a WebSocket. */
-    <Q extends Message> Source<MessagePart, NotUsed> serveWebSocket(
-            RpcMethod<Q> method, Source<ByteString, ?> frames, Caller caller) {
+    /** A WebSocket serves only streams. A unary call is ignored, because its response would come after its client has gone. */
+    <Q extends Message> StreamedBody serveWebSocket(RpcMethod<Q> method, Source<ByteString, ?> frames, Caller caller) {
+        if (!method.descriptor().isServerStreaming()) return sink -> frames.collectType(ChunkStreamPart.class);
         var messages = bodies.messages(frames, method.parser(), caller);
         var wanted = method.descriptor().isClientStreaming() ? messages : messages.take(1);
-        return withError(method.encodeParts(results(method, wanted, caller), JsonLines.INSTANCE));
+        return sink -> write(results(method, wanted, caller), sink);
     }
 }

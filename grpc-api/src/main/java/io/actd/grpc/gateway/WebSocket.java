@@ -2,13 +2,12 @@ package io.actd.grpc.gateway;
 
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
+import io.actd.grpc.call.StreamedBody;
 import io.actd.requests.Caller;
-import io.actd.requests.MessagePart;
 import java.util.function.BiFunction;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -25,7 +24,7 @@ final class WebSocket {
     static HttpResponse open(
             Exchanges.Upgrade upgrade,
             HttpRequest request,
-            BiFunction<Source<ByteString, ?>, Caller, Source<MessagePart, ?>> responses) {
+            BiFunction<Source<ByteString, ?>, Caller, StreamedBody> responses) {
         var protocols = upgrade.subprotocols();
         var metadata = new Metadata();
         boolean bearer = protocols.size() == 2 && protocols.getFirst().equals(BEARER);
@@ -36,11 +35,9 @@ final class WebSocket {
             }
         });
         var caller = JsonHeaders.of(request, metadata).caller();
-        var flow = Flow.of(ByteString.class)
-                .prefixAndTail(0)
-                .flatMapConcat(frames -> responses.apply(frames.second(), caller));
+        var session = new Exchanges.WebSocketSession(frames -> responses.apply(frames, caller), bearer ? BEARER : null);
         return HttpResponse.create()
                 .withStatus(StatusCodes.SWITCHING_PROTOCOLS)
-                .addAttribute(Exchanges.WEB_SOCKET, new Exchanges.WebSocketFlow(flow, bearer ? BEARER : null));
+                .addAttribute(Exchanges.WEB_SOCKET, session);
     }
 }

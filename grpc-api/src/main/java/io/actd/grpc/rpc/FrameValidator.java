@@ -6,7 +6,6 @@ import io.actd.requests.RpcException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.function.UnaryOperator;
 import java.util.zip.GZIPInputStream;
 import org.apache.pekko.util.ByteString;
 
@@ -95,22 +94,5 @@ public final class FrameValidator {
                 .putInt(sizeBytes)
                 .put(first)
                 .array();
-    }
-
-    /** Frames a message that is too large for pekko-grpc, which marshals only what is in memory. */
-    static final class PartFramer implements UnaryOperator<byte[]> {
-        private final int sizeBytes;
-        private boolean prefixWritten;
-
-        PartFramer(int sizeBytes) {
-            this.sizeBytes = sizeBytes;
-        }
-
-        @Override
-        public byte[] apply(byte[] part) {
-            if (prefixWritten) return part;
-            prefixWritten = true;
-            return withPrefix(sizeBytes, part);
-        }
     }
 }

@@ -2,7 +2,7 @@ package io.actd.grpc.rpc;
 
 import com.google.common.escape.Escaper;
 import com.google.common.net.PercentEscaper;
-import io.actd.grpc.call.Exchanges;
+import io.actd.grpc.call.StreamedBody;
 import io.actd.protocol.Pushback;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseSink;
@@ -17,7 +17,6 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.http.scaladsl.model.HttpEntity;
 import org.apache.pekko.http.scaladsl.model.HttpEntity.ChunkStreamPart;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.javadsl.Source;
@@ -37,27 +36,14 @@ public final class GrpcResponses {
 
     private GrpcResponses() {}
 
-    /** A response of frames, or parts of frames. */
-    static HttpResponse inParts(Source<ByteString, NotUsed> parts) {
-        Source<ChunkStreamPart, Object> all = withTrailers(parts.map(bytes -> new HttpEntity.Chunk(bytes, "")))
-                .mapMaterializedValue(none -> none);
-        return HttpResponse.create()
-                .withEntity(
-                        new HttpEntity.Chunked((org.apache.pekko.http.scaladsl.model.ContentType) GRPC, all.asScala()));
-    }
-
-    /** Adds a second way to send the same frames, as a source that writes them and emits nothing. */
-    static HttpResponse orDirectly(HttpResponse response, Function<ResponseSink, Source<Void, NotUsed>> frames) {
-        return response.addAttribute(
-                Exchanges.DIRECT,
-                sink -> Source.upcast(withTrailers(frames.apply(sink).collectType(ChunkStreamPart.class))));
-    }
-
-    private static Source<ChunkStreamPart, NotUsed> withTrailers(Source<ChunkStreamPart, NotUsed> parts) {
-        return parts.concatLazy(Source.single(OK_TRAILERS))
+    /** Returns a response whose frames a source writes. The end or the failure of that source becomes the trailers. */
+    static HttpResponse streamed(Function<ResponseSink, Source<Void, NotUsed>> frames) {
+        return StreamedBody.attach(HttpResponse.create(), GRPC, sink -> frames.apply(sink)
+                .collectType(ChunkStreamPart.class)
+                .concatLazy(Source.single(OK_TRAILERS))
                 .recover(new PFBuilder<Throwable, ChunkStreamPart>()
                         .matchAny(failure -> end(RpcException.of(failure).status()))
-                        .build());
+                        .build()));
     }
 
     private static ChunkStreamPart end(GrpcStatus status) {

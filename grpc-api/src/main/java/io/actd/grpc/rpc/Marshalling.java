@@ -2,26 +2,22 @@ package io.actd.grpc.rpc;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.NestedMessageCounter;
 import io.actd.protocol.api.WatchResponse;
-import io.actd.protocol.mvcc.Event;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;
-import io.actd.requests.ResponseFormat;
+import io.actd.requests.ResponseWriter;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.service.RpcMethods;
 import io.grpc.Status;
 import java.io.IOException;
-import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.grpc.GrpcProtocol.GrpcProtocolReader;
@@ -49,7 +45,7 @@ import org.apache.pekko.util.ByteString;
  * <p>pekko-grpc's generated handlers do the same, but their serializers cannot be replaced by one with limits, and in Java they
  * run a stream for each unary call.
  */
-final class Marshalling implements ResponseFormat {
+final class Marshalling {
     private static final ProtobufSerializer<Message> RESPONSES = new GoogleProtobufSerializer<>(responseParser());
 
     @SuppressWarnings("deprecation") // the type that pekko-grpc 1.1 asks for
@@ -116,19 +112,17 @@ final class Marshalling implements ResponseFormat {
     HttpResponse marshal(ResponseBody body) {
         return Exchanges.owning(
                 body,
-                body.isStreamed()
-                        ? GrpcResponses.orDirectly(
-                                GrpcResponses.inParts(body.chunks(this)), sink -> body.writeTo(sink, this))
+                body instanceof ResponseBody.Streamed stored
+                        ? GrpcResponses.streamed(sink -> stored.writeTo(sink, GrpcFrames.INSTANCE))
                         : withEtcdHeaders(GrpcMarshalling.marshal(
                                 body.message(), RESPONSES, writer, materializer.system(), ERRORS)));
     }
 
+    /** pekko-grpc marshals each message, except for watch events and pages of a range, which are encoded before they get here. */
     HttpResponse marshalStream(RpcMethod<?> method, Source<ResponseBody, NotUsed> responses) {
-        if (method.hasLargeMessages() || method.equals(RpcMethods.RANGE_STREAM)) {
-            return GrpcResponses.orDirectly(
-                    GrpcResponses.inParts(method.encode(responses, this)),
-                    sink -> responses.mapAsync(1, new FrameWriter(sink, this, materializer)::write));
-        }
+        if (method.equals(RpcMethods.WATCH) || method.equals(RpcMethods.RANGE_STREAM))
+            return GrpcResponses.streamed(
+                    sink -> new ResponseWriter(sink, GrpcFrames.INSTANCE, materializer).writeAll(responses));
         var messages = responses.map(ResponseBody::message);
         return withEtcdHeaders(
                 GrpcMarshalling.marshalStream(messages, RESPONSES, writer, materializer.system(), ERRORS));
@@ -138,39 +132,6 @@ final class Marshalling implements ResponseFormat {
     static HttpResponse withEtcdHeaders(HttpResponse response) {
         return response.removeHeader("grpc-encoding")
                 .withEntity((ResponseEntity) response.entity().withContentType(GrpcResponses.GRPC));
-    }
-
-    @Override
-    public ByteString message(Message message) {
-        return ((HttpEntity.Strict) GrpcMarshalling.marshal(message, RESPONSES, writer, materializer.system(), ERRORS)
-                        .entity())
-                .data();
-    }
-
-    @Override
-    public UnaryOperator<byte[]> transcoder(Descriptor type, int sizeBytes) {
-        return new FrameValidator.PartFramer(sizeBytes);
-    }
-
-    /** In Protocol Buffers, two encodings in a row are the encoding of the merged messages. */
-    @Override
-    public ByteString begin(WatchResponse head, int sizeBytes) {
-        return ByteString.fromArrayUnsafe(FrameValidator.withPrefix(sizeBytes, head.toByteArray()));
-    }
-
-    @Override
-    public byte[] events(List<Event> events) {
-        return WatchResponse.newBuilder().addAllEvents(events).build().toByteArray();
-    }
-
-    @Override
-    public ByteString separator() {
-        return ByteString.emptyByteString();
-    }
-
-    @Override
-    public ByteString end() {
-        return ByteString.emptyByteString();
     }
 
     /** Limits the number of nested messages, and allows deeper nesting than protobuf's default. */

@@ -170,7 +170,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
             else connection.schedule(() -> closeIfIdle(context), ClientPort.LINGER);
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
             closing = true;
-            if (current == null || !current.body.isComplete() || current.isStreamingResponse()) {
+            if (current == null || !current.body.isComplete() || current.sender.isStreamed()) {
                 context.close();
             } else {
                 connection.schedule(connection::abort, HALF_CLOSED_TIMEOUT);
@@ -197,8 +197,8 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
 
         private boolean awaitsMemory;
 
-        /** Not null if the body has its chunk framing already. A write to the encoder's own context skips the encoder. */
-        private @Nullable ChannelHandlerContext encoder;
+        /** Not null if the response is chunked. */
+        private @Nullable MessageFramer chunks;
 
         RequestExchange(ChannelHandlerContext context, HttpRequest request) {
             super(Http1Handler.this.connection);
@@ -274,7 +274,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
             if (!HttpUtil.isContentLengthSet(head)) {
                 if (last) head.headers().add("Content-Length", 0);
                 else if (isHttp10()) closing = true; // the end of the connection marks the end of the body
-                else head.headers().add("Transfer-Encoding", "chunked");
+                else startChunks(head);
             }
             closing |= !HttpUtil.isKeepAlive(request);
             if (closing || isHttp10()) head.headers().set("Connection", closing ? "close" : "keep-alive");
@@ -282,24 +282,20 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
             return last ? writeEnd(List.of()) : written;
         }
 
-        @Override
-        void streamBody(HttpResponse response) {
-            var messages = response.getAttribute(Exchanges.MESSAGES);
-            if (messages.isEmpty() || isHttp10()) {
-                super.streamBody(response);
-                return;
-            }
-            encoder = context.pipeline().context(HttpResponseEncoder.class);
-            stream(messages.get().parts().map(MessageFramer.httpChunks()::frame), this::writeBytes);
+        private void startChunks(DefaultHttpResponse head) {
+            head.headers().add("Transfer-Encoding", "chunked");
+            // A write to the encoder's own context skips the encoder.
+            chunks = MessageFramer.httpChunks(context.pipeline().context(HttpResponseEncoder.class));
         }
 
         @Override
-        ChannelFuture writeData(ByteBuf bytes) {
-            return encoder != null ? encoder.write(bytes) : context.write(new DefaultHttpContent(bytes));
+        ChannelFuture writeData(ByteBuf bytes, long remainingBytes) {
+            return chunks != null ? chunks.write(bytes, remainingBytes) : context.write(new DefaultHttpContent(bytes));
         }
 
         @Override
         ChannelFuture writeEnd(List<Tuple2<String, String>> trailers) {
+            if (chunks != null && chunks.isWithinMessage()) return context.close();
             if (trailers.isEmpty()) return context.write(LastHttpContent.EMPTY_LAST_CONTENT);
             var end = new DefaultLastHttpContent();
             for (var trailer : trailers) end.trailingHeaders().add(trailer._1(), trailer._2());
@@ -314,11 +310,11 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
         /** The rest of a request is read after its response: closing with unread input would reset the connection. */
         @Override
         void closeIfDone() {
-            if (!isResponded() || isClosed()) return;
+            if (!sender.isComplete() || isClosed()) return;
             body.discard();
             if (!body.isComplete() && !malformed) {
                 // The client of a bidirectional stream may never end its request.
-                if (closing && isStreamingResponse()) connection.schedule(context::close, ClientPort.LINGER);
+                if (closing && sender.isStreamed()) connection.schedule(context::close, ClientPort.LINGER);
                 return;
             }
             close();

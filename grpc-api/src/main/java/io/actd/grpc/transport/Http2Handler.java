@@ -484,7 +484,7 @@ final class Http2Handler extends Http2ConnectionHandler {
         }
 
         @Override
-        ChannelFuture writeData(ByteBuf bytes) {
+        ChannelFuture writeData(ByteBuf bytes, long remainingBytes) {
             acknowledgePing(context);
             return encoder().writeData(context, stream.id(), bytes, 0, false, context.newPromise());
         }
@@ -511,7 +511,7 @@ final class Http2Handler extends Http2ConnectionHandler {
         /** Netty closes a stream that both sides have ended. NO_ERROR asks the client to stop sending (RFC 9113 §8.1). */
         @Override
         void closeIfDone() {
-            if (isResponded() && body.isDiscarding() && !body.isComplete()) reset(NO_ERROR);
+            if (sender.isComplete() && body.isDiscarding() && !body.isComplete()) reset(NO_ERROR);
         }
 
         /** INTERNAL_ERROR leaves open whether the request was executed. */

@@ -1,68 +1,74 @@
 package io.actd.grpc.transport;
 
-import io.actd.requests.MessagePart;
-import java.nio.ByteBuffer;
-import java.util.function.LongFunction;
-import java.util.function.UnaryOperator;
-import org.apache.pekko.util.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelOutboundInvoker;
+import java.nio.charset.StandardCharsets;
 
 /**
- * Frames each message of a response as one HTTP/1.1 chunk or one WebSocket frame, because some clients parse each of those on its
- * own. Netty's encoders would need the whole message in memory. One thread at a time.
+ * Sends a message that arrives in parts as one HTTP/1.1 chunk or one WebSocket frame, because some clients parse each of those on its
+ * own. Netty's encoders would need the whole message in memory. Confined to the event loop.
  */
 final class MessageFramer {
-    private static final ByteString CRLF = ByteString.fromString("\r\n");
-    private static final byte FINAL_TEXT_FRAME = (byte) 0x81;
+    private static final byte[] CRLF = {'\r', '\n'};
+    private static final int FINAL_TEXT_FRAME = 0x81;
 
-    private final LongFunction<ByteString> header;
-    private final UnaryOperator<ByteString> ending;
+    private final ChannelOutboundInvoker out;
+    private final boolean webSocket;
 
     /** What the open message still lacks; 0 between messages. */
     private long missingBytes;
 
-    /**
-     * @param header returns what precedes a message of this length
-     * @param ending returns what is sent for the last part of a message
-     */
-    private MessageFramer(LongFunction<ByteString> header, UnaryOperator<ByteString> ending) {
-        this.header = header;
-        this.ending = ending;
+    private MessageFramer(ChannelOutboundInvoker out, boolean webSocket) {
+        this.out = out;
+        this.webSocket = webSocket;
     }
 
     /** RFC 9112 §7.1. */
-    static MessageFramer httpChunks() {
-        return new MessageFramer(
-                length -> ByteString.fromString(Long.toHexString(length)).concat(CRLF), last -> last.concat(CRLF));
+    static MessageFramer httpChunks(ChannelOutboundInvoker out) {
+        return new MessageFramer(out, false);
     }
 
     /** RFC 6455 §5.2. Each message must be a line. As in etcd, its frame omits the line feed. */
-    static MessageFramer webSocketFrames() {
-        return new MessageFramer(length -> textFrameHeader(length - 1), last -> last.dropRight(1));
+    static MessageFramer webSocketFrames(ChannelOutboundInvoker out) {
+        return new MessageFramer(out, true);
     }
 
-    private static ByteString textFrameHeader(long length) {
-        var header = ByteBuffer.allocate(10).put(FINAL_TEXT_FRAME);
-        if (length < 126) header.put((byte) length);
-        else if (length < 1 << 16) header.put((byte) 126).putShort((short) length);
-        else header.put((byte) 127).putLong(length);
-        return ByteString.fromByteBuffer(header.flip());
-    }
-
-    /** @throws IllegalStateException if a message does not have its announced length; the connection must then be closed */
-    ByteString frame(MessagePart part) {
-        var start = ByteString.emptyByteString();
-        if (part.isFirst()) {
-            if (isWithinMessage()) throw new IllegalStateException("the stream failed within a message");
-            missingBytes = part.messageBytes();
-            start = header.apply(missingBytes);
+    /**
+     * Writes a part that is not empty. If it does not continue the open message, the connection is closed: the stream has failed
+     * within that message, and the client could not tell where the next one begins.
+     *
+     * @param remainingBytes how many more bytes the message has
+     */
+    ChannelFuture write(ByteBuf part, long remainingBytes) {
+        long bytes = part.readableBytes() + remainingBytes;
+        if (!isWithinMessage()) {
+            out.write(webSocket ? frameHeader(bytes - 1) : chunkHeader(bytes));
+        } else if (bytes != missingBytes) {
+            part.release();
+            return out.close();
         }
-        missingBytes -= part.bytes().length();
-        if (missingBytes < 0) throw new IllegalStateException("a message is longer than announced");
-        return start.concat(isWithinMessage() ? part.bytes() : ending.apply(part.bytes()));
+        missingBytes = remainingBytes;
+        if (isWithinMessage()) return out.write(part);
+        if (webSocket) return out.write(part.writerIndex(part.writerIndex() - 1));
+        out.write(part);
+        return out.write(Unpooled.wrappedBuffer(CRLF));
     }
 
     /** Returns whether the last part has left its message incomplete. */
     boolean isWithinMessage() {
         return missingBytes > 0;
+    }
+
+    private static ByteBuf chunkHeader(long length) {
+        return Unpooled.wrappedBuffer((Long.toHexString(length) + "\r\n").getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private static ByteBuf frameHeader(long length) {
+        var header = Unpooled.buffer(10).writeByte(FINAL_TEXT_FRAME);
+        if (length < 126) return header.writeByte((int) length);
+        if (length < 1 << 16) return header.writeByte(126).writeShort((int) length);
+        return header.writeByte(127).writeLong(length);
     }
 }

@@ -1,10 +1,9 @@
 package io.actd.grpc.transport;
 
 import io.actd.grpc.call.Exchanges;
-import io.actd.grpc.call.Exchanges.WebSocketFlow;
+import io.actd.grpc.call.Exchanges.WebSocketSession;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.Limit;
-import io.actd.requests.MessagePart;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -32,12 +31,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import scala.Tuple2;
 
-/** Runs the handler's {@link WebSocketFlow}, and sends each of its messages as one frame (spec wire.md §8.3). */
+/** Runs the handler's {@link WebSocketSession}, and sends each of its messages as one frame (spec wire.md §8.3). */
 final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame> {
     private static final int MAX_FRAME_BYTES = 16 << 20;
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(1);
@@ -66,7 +63,8 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
                 .toList());
     }
 
-    static void start(ClientConnection connection, HttpRequest request, HttpResponse response, WebSocketFlow accepted) {
+    static void start(
+            ClientConnection connection, HttpRequest request, HttpResponse response, WebSocketSession accepted) {
         var handler = new WebSocketHandler(connection);
         connection.channel.pipeline().addLast(handler);
         var headers = new DefaultHttpHeaders();
@@ -88,28 +86,19 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
         handshaker
                 .handshake(connection.channel, full, headers, connection.channel.newPromise())
                 .addListener(done -> {
-                    if (done.isSuccess()) handler.run(accepted.flow());
+                    if (done.isSuccess()) handler.run(accepted);
                     else connection.fail(done.cause());
                 });
     }
 
-    private void run(Flow<ByteString, MessagePart, ?> flow) {
+    private void run(WebSocketSession session) {
         if (!exchange.tryReserveStreamMemory()) {
             connection.abort();
             return;
         }
         connection.pauseReading(false);
-        var framer = MessageFramer.webSocketFrames();
-        exchange.stream(
-                exchange.body
-                        .source()
-                        .via(flow)
-                        .map(part -> new FramePart(framer.frame(part), framer.isWithinMessage())),
-                part -> exchange.writeLater(() -> exchange.write(part), () -> {}));
+        exchange.sender.stream(session.serve().apply(exchange.body.source()));
     }
-
-    /** @param continued whether more bytes of this frame follow */
-    private record FramePart(ByteString bytes, boolean continued) {}
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, WebSocketFrame frame) {
@@ -118,7 +107,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
             exchange.pong(ByteBufUtil.getBytes(frame.content()));
         } else if (frame instanceof CloseWebSocketFrame) {
             exchange.close();
-            if (exchange.withinFrame) context.close();
+            if (exchange.frames.isWithinMessage()) context.close();
             else context.writeAndFlush(frame.retain()).addListener(ChannelFutureListener.CLOSE);
         } else if (exchange.body.add(frame.content(), false)) {
             connection.pauseReading(exchange.body.unreadBytes() >= Http1Handler.MAX_UNREAD_BYTES);
@@ -165,27 +154,21 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
     }
 
     private static final class FrameExchange extends Exchange {
-        /** Whether a frame is partly written, so that no control frame can be sent. */
-        private boolean withinFrame;
+        /** While one of its frames is partly written, no control frame can be sent. */
+        private final MessageFramer frames;
 
         /** The payload of the last ping, while its pong waits for the end of a frame. */
         private byte @Nullable [] unanswered;
 
         FrameExchange(ClientConnection connection) {
             super(connection);
-        }
-
-        /** Netty's frame encoder passes buffers on unchanged. */
-        ChannelFuture write(FramePart part) {
-            var written = connection.channel.write(wrap(part.bytes));
-            withinFrame = part.continued;
-            if (!withinFrame && unanswered != null) writePong(unanswered);
-            return countIfStalled(written, part.bytes.length());
+            // Netty's frame encoder passes buffers on unchanged.
+            this.frames = MessageFramer.webSocketFrames(connection.channel);
         }
 
         /** RFC 6455 §5.5.3 allows skipping pongs, which a client that does not read could pile up. */
         void pong(byte[] payload) {
-            if (withinFrame) unanswered = payload;
+            if (frames.isWithinMessage()) unanswered = payload;
             else if (connection.channel.isWritable()) writePong(payload);
         }
 
@@ -200,13 +183,15 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
         }
 
         @Override
-        ChannelFuture writeData(ByteBuf bytes) {
-            throw new IllegalStateException("a WebSocket carries frames");
+        ChannelFuture writeData(ByteBuf bytes, long remainingBytes) {
+            var written = frames.write(bytes, remainingBytes);
+            if (!frames.isWithinMessage() && unanswered != null) writePong(unanswered);
+            return written;
         }
 
         @Override
         ChannelFuture writeEnd(List<Tuple2<String, String>> trailers) {
-            return withinFrame
+            return frames.isWithinMessage()
                     ? connection.channel.close()
                     : connection.channel.write(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE));
         }
@@ -218,7 +203,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
 
         @Override
         void closeIfDone() {
-            if (isResponded()) connection.channel.close();
+            if (sender.isComplete()) connection.channel.close();
         }
 
         @Override

@@ -2,13 +2,14 @@ package io.actd.grpc.transport;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.grpc.TestCalls;
 import io.actd.grpc.TestServer;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.requests.MessagePart;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -98,13 +98,15 @@ class Http1StreamsTest {
     }
 
     @Test
-    void messageWithAnotherLengthThanAnnounced_failsTheResponse() {
-        var bytes = ByteString.fromString("ab");
-        for (var next : List.of(MessagePart.whole(bytes), new MessagePart(bytes, 0))) {
-            var framer = MessageFramer.httpChunks();
-            assertEquals("3\r\nab", framer.frame(new MessagePart(bytes, 3)).utf8String());
-            assertThrows(IllegalStateException.class, () -> framer.frame(next));
-        }
+    void messageWithAnotherLengthThanAnnounced_closesTheConnection() {
+        var channel = new EmbeddedChannel();
+        var framer = MessageFramer.httpChunks(channel);
+        framer.write(Unpooled.copiedBuffer("ab", US_ASCII), 1);
+        assertTrue(channel.isOpen());
+
+        framer.write(Unpooled.copiedBuffer("cd", US_ASCII), 0);
+
+        assertFalse(channel.isOpen());
     }
 
     @Test

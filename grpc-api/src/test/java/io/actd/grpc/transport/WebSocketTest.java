@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.grpc.TestCalls;
 import io.actd.grpc.TestServer;
 import io.actd.protocol.api.DeleteRangeRequest;
-import io.actd.requests.MessagePart;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
@@ -17,8 +16,8 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,12 +36,14 @@ class WebSocketTest {
     @ValueSource(ints = {1, 125, 126, 65_535, 65_536})
     void lineInParts_becomesOneFrameWithoutItsLineFeed(int length) {
         var text = "x".repeat(length);
-        var framer = MessageFramer.webSocketFrames();
-        var bytes = framer.frame(new MessagePart(ByteString.fromString(text), length + 1))
-                .concat(framer.frame(new MessagePart(ByteString.fromString("\n"), 0)));
+        var server = new EmbeddedChannel();
+        var framer = MessageFramer.webSocketFrames(server);
+        framer.write(Unpooled.copiedBuffer(text, StandardCharsets.US_ASCII), 1);
+        framer.write(Unpooled.copiedBuffer("\n", StandardCharsets.US_ASCII), 0);
+        server.flush();
 
         var client = new EmbeddedChannel(new WebSocket13FrameDecoder(false, false, length));
-        client.writeInbound(Unpooled.wrappedBuffer(bytes.toArray()));
+        client.writeInbound(server.outboundMessages().toArray());
         TextWebSocketFrame frame = client.readInbound();
         assertTrue(frame.isFinalFragment());
         assertEquals(text, frame.text());

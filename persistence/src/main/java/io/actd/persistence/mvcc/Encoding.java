@@ -19,7 +19,12 @@ public record Encoding(int length, Consumer<ByteBuffer> writer) {
     }
 
     public static Encoding of(byte[] bytes) {
-        return new Encoding(bytes.length, buffer -> buffer.put(bytes));
+        return of(bytes, 0, bytes.length);
+    }
+
+    /** Returns a range of the array, which is retained. */
+    public static Encoding of(byte[] bytes, int offset, int length) {
+        return new Encoding(length, buffer -> buffer.put(bytes, offset, length));
     }
 
     public static Encoding of(MessageLite message) {

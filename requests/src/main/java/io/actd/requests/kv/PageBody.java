@@ -6,11 +6,8 @@ import com.google.protobuf.WireFormat;
 import io.actd.persistence.mvcc.Encoding;
 import io.actd.protocol.api.RangeStreamResponse;
 import io.actd.requests.ResponseBody;
-import io.actd.requests.ResponseFormat;
 import io.actd.statemachine.range.RangePages;
 import java.util.List;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Source;
 
 /** One response of a RangeStream. It is decoded only for a transport that does not send protobuf. */
 record PageBody(RangePages.Page page) implements ResponseBody {
@@ -27,26 +24,11 @@ record PageBody(RangePages.Page page) implements ResponseBody {
     }
 
     @Override
-    public boolean isStreamed() {
-        return false;
-    }
-
-    @Override
     public Encoding encoding() {
         var prefix = Encoding.of(sizeBytes() - page.sizeBytes(), out -> {
             out.writeTag(FIELD, WireFormat.WIRETYPE_LENGTH_DELIMITED);
             out.writeUInt32NoTag(page.sizeBytes());
         });
         return Encoding.concat(List.of(prefix, page.encoding()));
-    }
-
-    @Override
-    public Source<org.apache.pekko.util.ByteString, NotUsed> chunks(ResponseFormat format) {
-        return ResponseBody.of(message()).chunks(format);
-    }
-
-    @Override
-    public Message readAll() {
-        return message();
     }
 }

@@ -1,25 +1,29 @@
 package io.actd.requests.kv;
 
 import com.google.common.cache.CacheBuilder;
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.Message;
 import io.actd.actors.watch.DeferredWatchResponse;
 import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.mvcc.Encoding;
 import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.protocol.EtcdError;
 import io.actd.requests.Call;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.ResponseFormat;
+import io.actd.requests.ResponseSink;
 import io.actd.requests.RpcException;
 import io.actd.requests.Shared;
 import io.actd.statemachine.operation.Operation;
 import java.lang.ref.SoftReference;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * is only softly reachable, and is read again if the garbage collector has cleared it. Streams that send the same event at the same
  * time share its encoding.
  */
-record StoredEvents(DeferredWatchResponse response, Call call) implements ResponseBody {
+record StoredEvents(DeferredWatchResponse response, Call call) implements ResponseBody.Streamed {
     private record EventId(ResponseFormat encoding, long revision, int sub, boolean hasPrevKv) {}
 
     private static final Shared<Map<EventId, byte[]>> LARGE_EVENTS = new Shared<>(processor ->
@@ -46,30 +50,33 @@ record StoredEvents(DeferredWatchResponse response, Call call) implements Respon
     }
 
     @Override
-    public boolean isStreamed() {
-        return true;
-    }
-
-    @Override
     public Message readAll() {
         return response.readAll();
     }
 
+    /** A chunk or a frame begins with its length, so a format that needs one has the response encoded twice. */
     @Override
-    public Source<ByteString, NotUsed> chunks(ResponseFormat format) {
+    public Source<Void, NotUsed> writeTo(ResponseSink sink, ResponseFormat format) {
+        if (!format.needsChunkPerMessage()) return parts(format).mapAsync(1, part -> sink.write(part, 0));
+        return parts(format).fold(0L, (bytes, part) -> bytes + part.length()).flatMapConcat(bytes -> {
+            var remaining = new AtomicLong(bytes);
+            return parts(format).mapAsync(1, part -> sink.write(part, remaining.addAndGet(-part.length())));
+        });
+    }
+
+    private Source<Encoding, NotUsed> parts(ResponseFormat format) {
         return Source.unfoldAsync(
                 new Cursor(format),
                 cursor -> CompletableFuture.supplyAsync(
-                        () -> Optional.ofNullable(cursor.next()).map(part -> Pair.create(cursor, part)),
+                        () -> Optional.ofNullable(cursor.next()).map(part -> Pair.create(cursor, Encoding.of(part))),
                         call.executor(Operation.Work.CHUNK)));
     }
 
     /** How far one response is sent. One thread at a time. */
     private final class Cursor {
-
         private final ResponseFormat encoding;
         /** The bytes that precede the next chunk. */
-        private ByteString prefix;
+        private byte[] prefix;
 
         private int position;
         private int nextPosition;
@@ -85,21 +92,20 @@ record StoredEvents(DeferredWatchResponse response, Call call) implements Respon
         }
 
         /** The next part; null at the end. Blocking I/O. */
-        @Nullable
-        ByteString next() {
+        byte @Nullable [] next() {
             byte[] bytes = encoded.get();
             while (bytes == null && position != DeferredWatchResponse.END) bytes = read();
             if (bytes == null) return null;
             int length = Math.min(CHUNK_BYTES, bytes.length - offset);
-            var part = ByteString.fromArray(bytes, offset, length);
-            if (offset == 0) part = prefix.concat(part);
+            var part = Arrays.copyOfRange(bytes, offset, offset + length);
+            if (offset == 0) part = Bytes.concat(prefix, part);
             offset += length;
             if (offset < bytes.length) return part;
             prefix = encoding.separator();
             position = nextPosition;
             offset = 0;
             encoded.clear();
-            return position == DeferredWatchResponse.END ? part.concat(encoding.end()) : part;
+            return position == DeferredWatchResponse.END ? Bytes.concat(part, encoding.end()) : part;
         }
 
         /** Returns null if the chunk has no event, in which case it is skipped. The last chunk always has one. */

@@ -1,6 +1,7 @@
 package io.actd.requests.kv;
 
 import io.actd.actors.watch.DeferredWatchResponse;
+import io.actd.actors.watch.OutgoingResponse;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchResponseSink;
 import io.actd.actors.watch.WatchStream;
@@ -10,20 +11,19 @@ import io.actd.protocol.RequestException;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
-import io.actd.protocol.api.WatchResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Limit;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcException;
 import io.actd.requests.scheduler.Client;
 import io.actd.statemachine.operation.Operation;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
@@ -36,8 +36,8 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects one Watch RPC to its stream actor. Requests go in, with a bounded number unacknowledged. Responses come out
- * one batch at a time, so the actor learns how fast the client reads (spec W-32).
+ * Connects one Watch RPC to its {@link WatchStream}. The stage passes the client's requests to that actor, and emits nothing: the actor
+ * writes its responses itself, one batch at a time, and so learns how fast the client reads (spec W-32).
  *
  * <p>The stream and each watch are charged to the caller's memory for watchers, a watch from the arrival of
  * its request until it is cancelled.
@@ -59,8 +59,11 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
     private final FlowShape<WatchRequest, ResponseBody> shape = FlowShape.of(in, out);
     private final Call call;
     private final Client client;
+    private final Function<List<ResponseBody>, CompletableFuture<Void>> writer;
 
-    WatchBridge(Call call) {
+    /** @param writer sends a batch of responses; its future completes when the next may follow */
+    WatchBridge(Call call, Function<List<ResponseBody>, CompletableFuture<Void>> writer) {
+        this.writer = writer;
         this.call = call;
         this.client = call.client();
     }
@@ -95,7 +98,6 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
         private final CompletableFuture<ActorRef<WatchStream.Command>> opened = new CompletableFuture<>();
         private final AsyncCallback<ActorRef<WatchStream.Command>> onOpened = createAsyncCallback(this::opened);
         private final AsyncCallback<Throwable> onFailed = createAsyncCallback(this::failStage);
-        private final AsyncCallback<Queue<ResponseBody>> onBatch = createAsyncCallback(this::startBatch);
         private final AsyncCallback<WatchStream.Request> onAuthenticated = createAsyncCallback(this::deliver);
         private final AsyncCallback<Logic> onAccepted = createAsyncCallback(Logic::accepted);
         private final MemoryBudgets.Reservation memory = call.reserve(MemoryBudgets.Budget.WATCHERS, Limit.WATCHES);
@@ -104,8 +106,6 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
         private int unacknowledged;
         /** True while a request waits until this member can validate the caller's token. */
         private boolean authenticating;
-        /** The rest of the batch; null between batches. */
-        private @Nullable Queue<ResponseBody> batch;
 
         Logic() {
             super(shape);
@@ -116,9 +116,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
                 }
 
                 @Override
-                public void onPull() {
-                    sendNext();
-                }
+                public void onPull() {}
 
                 @Override
                 public void onUpstreamFinish() {
@@ -151,18 +149,23 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
         // From the stream actor's thread.
 
         @Override
-        public void send(List<WatchResponse> responses) {
-            onBatch.invoke(ResponseBody.ofBatch(responses));
+        public void send(List<OutgoingResponse> responses) {
+            var bodies = new ArrayList<ResponseBody>(responses.size());
+            for (var response : responses)
+                bodies.add(
+                        switch (response) {
+                            case OutgoingResponse.InMemory inMemory -> new EventsBody(inMemory);
+                            case DeferredWatchResponse deferred -> new StoredEvents(deferred, call);
+                        });
+            writer.apply(bodies).whenComplete((written, failure) -> {
+                if (failure == null) opened.thenAccept(ref -> ref.tell(WatchStream.Delivered.INSTANCE));
+                else onFailed.invoke(failure);
+            });
         }
 
         @Override
         public Object client() {
             return client;
-        }
-
-        @Override
-        public void sendStored(DeferredWatchResponse response) {
-            onBatch.invoke(new ArrayDeque<>(List.of(new StoredEvents(response, call))));
         }
 
         @Override
@@ -246,22 +249,6 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
 
         private void requestMore() {
             if (!authenticating && unacknowledged < MAX_UNACKNOWLEDGED && !isClosed(in) && !hasBeenPulled(in)) pull(in);
-        }
-
-        private void startBatch(Queue<ResponseBody> responses) {
-            batch = responses;
-            if (isAvailable(out)) sendNext();
-        }
-
-        /** A batch is delivered at the pull after its last response: until then that response takes memory downstream. */
-        private void sendNext() {
-            if (batch == null) return;
-            if (!batch.isEmpty()) {
-                push(out, batch.remove());
-                return;
-            }
-            batch = null;
-            if (stream != null) stream.tell(WatchStream.Delivered.INSTANCE);
         }
     }
 }

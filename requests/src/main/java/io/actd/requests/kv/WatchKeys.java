@@ -5,6 +5,7 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.requests.Call;
+import io.actd.requests.PushStage;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.StreamOperation;
 import io.actd.statemachine.operation.Permissions;
@@ -23,7 +24,8 @@ public record WatchKeys(WatchRequest request) implements StreamOperation {
 
     /** Serves a stream of requests. A request that is denied cancels its watch, and leaves the stream open. */
     public static Flow<WatchRequest, ResponseBody, NotUsed> serve(Call call) {
-        return Flow.fromGraph(new WatchBridge(call));
+        var responses = new PushStage<ResponseBody>();
+        return Flow.fromGraph(new WatchBridge(call, responses::offer)).via(responses);
     }
 
     @Override

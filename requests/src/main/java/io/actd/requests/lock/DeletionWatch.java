@@ -1,13 +1,13 @@
 package io.actd.requests.lock;
 
 import com.google.protobuf.ByteString;
+import io.actd.actors.watch.OutgoingResponse;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchResponseSink;
 import io.actd.actors.watch.WatchStream;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
-import io.actd.protocol.api.WatchResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -48,10 +48,12 @@ final class DeletionWatch implements WatchResponseSink {
     }
 
     @Override
-    public void send(List<WatchResponse> responses) {
+    public void send(List<OutgoingResponse> responses) {
         tell(WatchStream.Delivered.INSTANCE);
-        for (var response : responses) {
-            boolean deleted = response.getEventsCount() > 0 || (response.getCreated() && !allExist.getAsBoolean());
+        for (var outgoing : responses) {
+            var response = outgoing.head();
+            boolean hasEvents = outgoing.sizeBytes() > response.getSerializedSize();
+            boolean deleted = hasEvents || (response.getCreated() && !allExist.getAsBoolean());
             if (!deleted && !response.getCanceled()) continue;
             close();
             if (WaitQueues.isRejected(response))

@@ -1,0 +1,33 @@
+package io.actd.requests.kv;
+
+import com.google.protobuf.Message;
+import io.actd.actors.watch.OutgoingResponse;
+import io.actd.persistence.mvcc.Encoding;
+import io.actd.requests.ResponseBody;
+import io.actd.requests.ResponseFormat;
+import io.actd.requests.ResponseWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A watch response whose events are in memory. Only its head is encoded for this stream; all streams share the events' encoding. */
+record EventsBody(OutgoingResponse.InMemory response) implements ResponseBody {
+    @Override
+    public Message message() {
+        return response.readAll();
+    }
+
+    @Override
+    public int sizeBytes() {
+        return Math.toIntExact(response.sizeBytes());
+    }
+
+    @Override
+    public List<Encoding> encode(ResponseFormat format) {
+        if (response.events().list().isEmpty()) return format.message(this);
+        var parts = new ArrayList<Encoding>(3);
+        parts.add(Encoding.of(format.begin(response.head(), sizeBytes())));
+        parts.addAll(ResponseWriter.split(response.events().encode(format)));
+        parts.addAll(ResponseWriter.split(format.end()));
+        return parts;
+    }
+}
