@@ -28,6 +28,7 @@ import io.actd.statemachine.operation.Query;
 import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -99,6 +100,7 @@ public final class Call implements Requester {
     private @Nullable Client client;
     private @Nullable AuthChecks permissions;
     private LogAdmission.@Nullable Permit logPermit;
+    private @Nullable ResponseWriter writer;
     private long term;
     private boolean opensStream;
     private boolean blocking;
@@ -381,6 +383,34 @@ public final class Call implements Requester {
     /** Runs a step once this member has applied everything that was committed before (spec RG-1). */
     void awaitReadIndex(Consistency consistency, Runnable step) {
         ReadIndexWait.start(this, consistency, () -> run(step), this::completeExceptionally);
+    }
+
+    // The responses of a streaming call.
+
+    /** Shows a response to the observers. Throws if the member must not send it. */
+    void beforeSending(ResponseBody response) {
+        if (member().state().isCorrupt()) throw new RpcException(EtcdError.STORE_CORRUPT);
+        observers.onResponse(response);
+    }
+
+    void setWriter(ResponseWriter connection) {
+        writer = connection;
+    }
+
+    /**
+     * Writes responses to the client's connection on this thread, instead of emitting them from the call's source.
+     *
+     * @return see {@link ResponseWriter#write}; null if the transport takes responses only from the source
+     */
+    public @Nullable CompletableFuture<Void> tryWrite(List<ResponseBody> batch) {
+        if (writer == null) return null;
+        try {
+            if (hasEnded()) throw new RpcException(GrpcStatus.CONTEXT_CANCELED);
+            batch.forEach(this::beforeSending);
+            return writer.write(batch);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     // The end of the client's call.

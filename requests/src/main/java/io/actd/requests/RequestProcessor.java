@@ -95,8 +95,26 @@ public final class RequestProcessor {
      */
     public <Q extends Message> Source<ResponseBody, NotUsed> serve(
             RpcMethod<Q> method, Source<Q, NotUsed> requests, Caller caller) {
+        return serveStream(method, requests, Call.accept(this, method, method.prototype(), caller));
+    }
+
+    /**
+     * Like {@code serve}, for a transport that lets a watch write to its connection without a stream stage between. Apply the function
+     * once, when the response has begun. Its source writes all responses, and emits nothing.
+     */
+    public <Q extends Message> Function<ResponseWriter, Source<Void, NotUsed>> serveToWriter(
+            RpcMethod<Q> method, Source<Q, NotUsed> requests, Caller caller) {
         var call = Call.accept(this, method, method.prototype(), caller);
-        if (call.hasEnded() || !authenticator.needsVerification(caller))
+        var responses = serveStream(method, requests, call);
+        return writer -> {
+            call.setWriter(writer);
+            return writer.writeAll(responses);
+        };
+    }
+
+    private <Q extends Message> Source<ResponseBody, NotUsed> serveStream(
+            RpcMethod<Q> method, Source<Q, NotUsed> requests, Call call) {
+        if (call.hasEnded() || !authenticator.needsVerification(call.caller()))
             return requests.via(respondWhen(call.admitStream(null), method, call))
                     .via(new StreamLifecycle(call));
         // The transport no longer accounts for a request that has arrived completely, so the call does while it waits.

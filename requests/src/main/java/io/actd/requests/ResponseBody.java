@@ -3,7 +3,6 @@ package io.actd.requests;
 import com.google.protobuf.Message;
 import io.actd.persistence.mvcc.Encoding;
 import io.actd.protocol.EtcdError;
-import java.util.ArrayDeque;
 import java.util.List;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;

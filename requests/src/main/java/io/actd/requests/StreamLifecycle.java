@@ -1,6 +1,5 @@
 package io.actd.requests;
 
-import io.actd.protocol.EtcdError;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
@@ -39,11 +38,12 @@ final class StreamLifecycle extends GraphStage<FlowShape<ResponseBody, ResponseB
                 @Override
                 public void onPush() {
                     var response = grab(in);
-                    if (call.member().state().isCorrupt()) {
-                        onUpstreamFailure(new RpcException(EtcdError.STORE_CORRUPT));
+                    try {
+                        call.beforeSending(response);
+                    } catch (RpcException e) {
+                        onUpstreamFailure(e);
                         return;
                     }
-                    call.observers().onResponse(response);
                     push(out, response);
                 }
 

@@ -55,7 +55,6 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestHeader;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
-import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.protocol.mvcc.KeyValue;

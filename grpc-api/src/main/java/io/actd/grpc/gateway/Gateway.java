@@ -5,8 +5,6 @@ import com.google.protobuf.Message;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
 import io.actd.grpc.call.StreamedBody;
-import io.actd.protocol.EtcdError;
-import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.ResponseBody;
@@ -23,9 +21,6 @@ import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.util.ByteString;
-import scala.jdk.javaapi.DurationConverters;
 
 /** The JSON gateway: decodes requests, passes them to the {@link io.actd.requests.RequestProcessor}, and encodes the responses. */
 public final class Gateway {

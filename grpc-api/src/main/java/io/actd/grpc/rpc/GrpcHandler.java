@@ -19,6 +19,7 @@ import io.actd.protocol.lock.Lock;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.Limit;
 import io.actd.requests.RequestProcessor;
+import io.actd.requests.ResponseWriter;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.service.RpcMethods;
@@ -181,7 +182,13 @@ public final class GrpcHandler {
     private <Q extends Message> HttpResponse stream(RpcMethod<Q> method, HttpRequest request, GrpcHeaders headers) {
         var requests = frames(request, headers.encoding(), maxBytes, Long.MAX_VALUE)
                 .map(frame -> marshalling.unmarshal(frame, method.parser()));
-        return marshalling.marshalStream(method, processor.serve(method, requests, headers.caller()));
+        // pekko-grpc marshals each message, except for watch events and the pages of a range, which are encoded
+        // already.
+        if (!method.equals(RpcMethods.WATCH) && !method.equals(RpcMethods.RANGE_STREAM))
+            return marshalling.marshalStream(processor.serve(method, requests, headers.caller()));
+        var responses = processor.serveToWriter(method, requests, headers.caller());
+        return GrpcResponses.streamed(
+                sink -> responses.apply(new ResponseWriter(sink, GrpcFrames.INSTANCE, materializer)));
     }
 
     /** Tells the clients that watch the health service that this member is about to stop. */

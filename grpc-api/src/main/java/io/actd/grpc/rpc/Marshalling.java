@@ -10,10 +10,7 @@ import io.actd.grpc.call.NestedMessageCounter;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;
-import io.actd.requests.ResponseWriter;
 import io.actd.requests.RpcException;
-import io.actd.requests.RpcMethod;
-import io.actd.requests.service.RpcMethods;
 import io.grpc.Status;
 import java.io.IOException;
 import java.util.NoSuchElementException;
@@ -118,11 +115,7 @@ final class Marshalling {
                                 body.message(), RESPONSES, writer, materializer.system(), ERRORS)));
     }
 
-    /** pekko-grpc marshals each message, except for watch events and pages of a range, which are encoded before they get here. */
-    HttpResponse marshalStream(RpcMethod<?> method, Source<ResponseBody, NotUsed> responses) {
-        if (method.equals(RpcMethods.WATCH) || method.equals(RpcMethods.RANGE_STREAM))
-            return GrpcResponses.streamed(
-                    sink -> new ResponseWriter(sink, GrpcFrames.INSTANCE, materializer).writeAll(responses));
+    HttpResponse marshalStream(Source<ResponseBody, NotUsed> responses) {
         var messages = responses.map(ResponseBody::message);
         return withEtcdHeaders(
                 GrpcMarshalling.marshalStream(messages, RESPONSES, writer, materializer.system(), ERRORS));

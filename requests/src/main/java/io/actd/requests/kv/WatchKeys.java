@@ -22,10 +22,17 @@ public record WatchKeys(WatchRequest request) implements StreamOperation {
         return new WatchKeys(WatchRequest.newBuilder().setCreateRequest(create).build());
     }
 
-    /** Serves a stream of requests. A request that is denied cancels its watch, and leaves the stream open. */
+    /**
+     * Serves a stream of requests. A request that is denied cancels its watch, and leaves the stream open. A gRPC client gets the
+     * responses straight from the watch actor. For any other caller, the flow emits them.
+     */
     public static Flow<WatchRequest, ResponseBody, NotUsed> serve(Call call) {
-        var responses = new PushStage<ResponseBody>();
-        return Flow.fromGraph(new WatchBridge(call, responses::offer)).via(responses);
+        var emitted = new PushStage<ResponseBody>();
+        var bridge = new WatchBridge(call, batch -> {
+            var written = call.tryWrite(batch);
+            return written != null ? written : emitted.offer(batch);
+        });
+        return Flow.fromGraph(bridge).via(emitted);
     }
 
     @Override
