@@ -38,6 +38,10 @@ public interface Extension {
      */
     default void validate(Flags flags) {}
 
-    /** Adds the extension's methods, listeners and tasks to a member that is about to start. It must not do any I/O. */
+    /**
+     * Adds the extension's methods, listeners and tasks to a member that is about to start. With the default flags it must not do any I/O.
+     *
+     * @throws java.io.UncheckedIOException to fail the start, with a message for the operator
+     */
     void setUp(MemberSetup setup);
 }

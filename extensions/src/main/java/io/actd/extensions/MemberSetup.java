@@ -46,6 +46,7 @@ public final class MemberSetup {
     private final List<Function<RequestProcessor, HttpHandler>> httpHandlers = new ArrayList<>();
     private final List<StartTask> openedTasks = new ArrayList<>();
     private final List<StartTask> servingTasks = new ArrayList<>();
+    private final List<Runnable> closedTasks = new ArrayList<>();
     private final Map<Class<?>, Object> provided = new HashMap<>();
 
     private MembershipController controller = MembershipController.NONE;
@@ -126,6 +127,11 @@ public final class MemberSetup {
         servingTasks.add(task);
     }
 
+    /** Runs a task when the member has stopped, or has failed to start. It may block for a few seconds. */
+    public void onClosed(Runnable task) {
+        closedTasks.add(task);
+    }
+
     /** Offers an object to the extensions that come later in the list, and to tests. */
     public <T> void provide(Class<T> type, T object) {
         provided.put(type, object);
@@ -149,6 +155,11 @@ public final class MemberSetup {
     /** Runs the tasks of {@link #onOpened}, and stops at the first that fails. */
     public void opened(OpenedMember member) throws IOException {
         for (var task : openedTasks) task.run(member);
+    }
+
+    /** Runs the tasks of {@link #onClosed}. */
+    public void closed() {
+        closedTasks.forEach(Runnable::run);
     }
 
     /** Runs the tasks of {@link #onServing}, and stops at the first that fails. */

@@ -1,7 +1,6 @@
 package io.actd.grpc;
 
 import io.actd.actors.member.MemberApi;
-import io.actd.grpc.audit.AuditLog;
 import io.actd.grpc.auth.PasswordHasher;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.ApiConfig.ApiFeature;
@@ -18,7 +17,6 @@ import io.actd.grpc.transport.RequestClassifier;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RequestSettings;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -91,7 +89,7 @@ public final class ApiServer {
         return new ClientPort(endpoint, handler(traffic), classifier, system, config, processor.memory(), limits);
     }
 
-    /** Creates the request processor of a member that has opened its store, with its audit log and password hashing. */
+    /** Creates the request processor of a member that has opened its store. */
     public static RequestProcessor processor(
             ActorSystem<?> system, MemberApi member, ApiConfig config, ApiMetrics metrics) {
         var settings = new RequestSettings(
@@ -101,9 +99,8 @@ public final class ApiServer {
                 config.features().contains(ApiFeature.LEARNER_READS),
                 config.auth(),
                 new PasswordHasher(config.auth().bcryptCost()));
-        var listeners = new ArrayList<>(config.extensions().callListeners());
-        if (config.audit() != null) listeners.add(new AuditLog(config.audit()));
-        return new RequestProcessor(system, member, settings, metrics, listeners);
+        return new RequestProcessor(
+                system, member, settings, metrics, config.extensions().callListeners());
     }
 
     /** Lets the handlers of extensions log where they are served, once the ports with these URLs are open. */

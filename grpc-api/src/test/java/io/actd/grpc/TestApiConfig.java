@@ -1,6 +1,5 @@
 package io.actd.grpc;
 
-import io.actd.grpc.audit.AuditConfig;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.ApiConfig.ApiFeature;
 import io.actd.grpc.config.ApiConfig.ConnectionLimits;
@@ -11,7 +10,6 @@ import io.actd.requests.AuthConfig;
 import io.actd.statemachine.operation.RequestLimits;
 import java.time.Duration;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Builds an {@link ApiConfig} from the defaults of spec requests.md. A test assigns the fields that it needs. */
 public final class TestApiConfig {
@@ -22,7 +20,6 @@ public final class TestApiConfig {
     public HttpAccess httpAccess = new HttpAccess(Set.of("*"), Set.of("*"));
     public Set<ApiFeature> features = Set.of(ApiFeature.JSON_GATEWAY);
     public AuthConfig auth = AuthConfig.DEFAULTS;
-    public @Nullable AuditConfig audit;
     public ApiExtensions extensions = ApiExtensions.NONE;
 
     public static ApiConfig defaults(String serverVersion) {
@@ -31,6 +28,6 @@ public final class TestApiConfig {
 
     public ApiConfig build(String serverVersion) {
         return new ApiConfig(
-                serverVersion, electionTimeout, requests, connections, httpAccess, features, auth, audit, extensions);
+                serverVersion, electionTimeout, requests, connections, httpAccess, features, auth, extensions);
     }
 }

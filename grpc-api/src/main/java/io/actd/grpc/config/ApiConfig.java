@@ -1,6 +1,5 @@
 package io.actd.grpc.config;
 
-import io.actd.grpc.audit.AuditConfig;
 import io.actd.requests.AuthConfig;
 import io.actd.statemachine.operation.RequestLimits;
 import java.time.Duration;
@@ -8,7 +7,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Settings of the API layer. There are no defaults here, and no two components have the same type.
@@ -16,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param serverVersion the etcd version that the member reports, e.g. {@code 3.6.0} (spec MT-9)
  * @param electionTimeout the interval of the leader checks behind {@code hasleader} (spec W-29)
  * @param features the optional features that are enabled
- * @param audit which calls the audit log records; null if it is disabled
  */
 public record ApiConfig(
         String serverVersion,
@@ -26,7 +23,6 @@ public record ApiConfig(
         HttpAccess httpAccess,
         Set<ApiFeature> features,
         AuthConfig auth,
-        @Nullable AuditConfig audit,
         ApiExtensions extensions) {
     /** The maximum number of concurrent calls on one connection. */
     public static final int MAX_STREAMS = 16_384;

@@ -12,7 +12,6 @@ import io.actd.node.flag.FeatureGate;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.UsageException;
-import io.actd.node.log.AuditSettings;
 import io.actd.node.tls.TlsSettings;
 import io.actd.persistence.backend.StorageEngine;
 import io.actd.statemachine.operation.RequestLimits;
@@ -82,7 +81,7 @@ public record NodeConfig(
             Set<ApiConfig.ApiFeature> features) {}
 
     /**
-     * TLS for clients and peers, authentication and auditing.
+     * TLS for clients and peers, and authentication.
      *
      * @param skipPeerHostCheck accept a peer's certificate regardless of the hosts it names
      */
@@ -92,8 +91,7 @@ public record NodeConfig(
             int selfSignedYears,
             boolean skipPeerHostCheck,
             Optional<Path> peerSecretFile,
-            AuthSettings auth,
-            Optional<AuditSettings> audit) {}
+            AuthSettings auth) {}
 
     /**
      * The settings of metrics, tracing and slow-operation warnings (spec OP-105).
@@ -140,7 +138,7 @@ public record NodeConfig(
     /**
      * Builds the configuration from validated flags. Blocks on DNS if {@code --discovery-srv} is set.
      *
-     * @throws ConfigException if the SRV lookup fails, or the auth or audit flags are invalid
+     * @throws ConfigException if the SRV lookup fails, or the auth flags are invalid
      */
     public static NodeConfig of(FlagValues flags) throws ConfigException {
         return new NodeConfigReader(flags.withExtensionDefaults()).read();

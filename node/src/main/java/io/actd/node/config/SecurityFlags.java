@@ -2,7 +2,6 @@ package io.actd.node.config;
 
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagValues;
-import io.actd.node.log.AuditSettings;
 import io.actd.node.tls.CipherSuites;
 import io.actd.node.tls.TlsSettings;
 import java.nio.file.Path;
@@ -10,7 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads the flags for TLS (spec operations.md §12), authentication and auditing. */
+/** Reads the flags for TLS (spec operations.md §12) and authentication. */
 record SecurityFlags(FlagValues settings) {
     static NodeConfig.Security read(FlagValues settings) throws ConfigException {
         var flags = new SecurityFlags(settings);
@@ -20,8 +19,7 @@ record SecurityFlags(FlagValues settings) {
                 Math.clamp(settings.number("self-signed-cert-validity"), 1, 1000),
                 settings.bool("peer-skip-client-san-verification"),
                 flags.path("peer-secret-file"),
-                AuthSettings.of(settings),
-                AuditSettings.from(settings));
+                AuthSettings.of(settings));
     }
 
     private TlsSettings clients() {

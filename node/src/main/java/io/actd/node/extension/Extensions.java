@@ -1,6 +1,7 @@
 package io.actd.node.extension;
 
 import io.actd.extensions.Extension;
+import io.actd.extensions.audit.AuditExtension;
 import io.actd.extensions.backup.BackupExtension;
 import io.actd.extensions.console.ConsoleExtension;
 import io.actd.extensions.doctor.DoctorExtension;
@@ -25,6 +26,7 @@ public final class Extensions {
 
             // These observe the member and its calls.
             new TimelineExtension(),
+            new AuditExtension(),
 
             // These only serve clients.
             new BackupExtension(),

@@ -1,11 +1,9 @@
 package io.actd.node.log;
 
 import ch.qos.logback.classic.Level;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagValues;
+import io.actd.persistence.environment.RotatingFile.Rotation;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,21 +19,9 @@ public record LogSettings(String level, boolean console, List<String> outputs, O
     static final String JOURNAL = "systemd/journal";
 
     private static final List<String> STREAMS = List.of("default", "stderr", "stdout", JOURNAL);
-    private static final long DEFAULT_MEGABYTES = 100;
 
     /** Used until the flags have been parsed. */
     public static final LogSettings DEFAULT = new LogSettings("info", false, List.of("default"), Optional.empty());
-
-    /**
-     * Log rotation settings (spec OP-87).
-     *
-     * @param maxMegabytes the size at which the file is rotated
-     * @param maxAgeDays older backups are deleted; 0 for no limit
-     * @param maxBackups the number of backups to keep; 0 for all
-     * @param localTime whether backup names use local time instead of UTC
-     * @param compress whether to gzip backups
-     */
-    public record Rotation(long maxMegabytes, long maxAgeDays, int maxBackups, boolean localTime, boolean compress) {}
 
     /** Returns whether a line of this level is written to stderr. A fatal line counts as an error. */
     boolean reachesStandardError(Level level) {
@@ -75,28 +61,10 @@ public record LogSettings(String level, boolean console, List<String> outputs, O
             throw new ConfigException(
                     "--log-outputs requires a single file path when --log-rotate-config-json is defined");
         }
-        return Optional.of(rotation(settings.text("log-rotation-config-json")));
-    }
-
-    /** {@code maxsize} is in MB, {@code maxage} in days. */
-    private record RotationJson(long maxsize, long maxage, int maxbackups, boolean localtime, boolean compress) {}
-
-    /** Reads a JSON object with the fields of {@link RotationJson}, and ignores others. */
-    static Rotation rotation(String text) throws ConfigException {
-        var mapper = new ObjectMapper()
-                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
         try {
-            var json = mapper.readValue(text, RotationJson.class);
-            if (json == null) throw new ConfigException("log rotation config json: not an object");
-            return new Rotation(
-                    json.maxsize == 0 ? DEFAULT_MEGABYTES : json.maxsize,
-                    json.maxage,
-                    json.maxbackups,
-                    json.localtime,
-                    json.compress);
-        } catch (JsonProcessingException e) {
-            throw new ConfigException("log rotation config json: " + e.getOriginalMessage());
+            return Optional.of(Rotation.parse(settings.text("log-rotation-config-json")));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(String.valueOf(e.getMessage()));
         }
     }
 }

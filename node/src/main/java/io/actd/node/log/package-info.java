@@ -1,6 +1,5 @@
 /**
- * Logging in etcd's format, by default one JSON object per line on stderr (spec operations.md §9), and the audit log
- * file.
+ * Logging in etcd's format, by default one JSON object per line on stderr (spec operations.md §9).
  */
 @NullMarked
 package io.actd.node.log;

@@ -10,7 +10,6 @@ import io.actd.grpc.metrics.MetricFamily;
 import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.node.tracing.Tracing;
 import io.actd.persistence.identity.MemberIds;
-import io.actd.protocol.extension.MembershipEvent;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
@@ -19,7 +18,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,8 +77,6 @@ final class MemberMeters implements MemberMetrics {
     private final SnapshotMeters snapshots;
     private final Duration slowApply;
     private final @Nullable Tracing tracing;
-
-    volatile Consumer<MembershipEvent> membershipListener = event -> {};
 
     /** 0 unless the WAL is being synced. */
     private volatile long fsyncStartNanos;
@@ -225,7 +221,6 @@ final class MemberMeters implements MemberMetrics {
     @Override
     public void onEvent(MemberEvent event) {
         if (event instanceof MemberEvent.LeaderChanged(var status) && status.hasLeader()) leaderChanges.inc();
-        if (event instanceof MemberEvent.FromExtension(MembershipEvent change)) membershipListener.accept(change);
     }
 
     @Override

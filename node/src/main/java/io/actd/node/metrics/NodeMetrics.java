@@ -9,10 +9,8 @@ import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.log.LogOutput;
 import io.actd.node.tracing.Tracing;
-import io.actd.protocol.extension.MembershipEvent;
 import io.actd.requests.RequestProcessor;
 import java.lang.management.ManagementFactory;
-import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -91,16 +89,6 @@ public final class NodeMetrics {
     /** Flushes pending spans and stops the span exporter, if any. */
     public void close() {
         if (tracing != null) tracing.close();
-    }
-
-    /** Registers the counter of dropped audit log lines. */
-    public void bindAuditLog(DoubleSupplier dropped) {
-        registry.counter("actd_audit_dropped_total", "Audit log lines dropped.", dropped);
-    }
-
-    /** Passes each counted change of managed membership on to the only listener, which must not block. */
-    public void onMembershipChanged(Consumer<MembershipEvent> listener) {
-        member.membershipListener = listener;
     }
 
     /** Registers the gauges of the scheduler's queues. Call it at most once. */

@@ -5,7 +5,6 @@ import com.typesafe.config.ConfigFactory;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerConfig;
 import io.actd.extensions.Url;
-import io.actd.grpc.audit.AuditConfig;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.ApiExtensions;
 import io.actd.node.config.MemberIdentity;
@@ -14,7 +13,6 @@ import io.actd.node.config.Version;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Derives the configurations of the actor system, the member and the API from a {@link NodeConfig}. */
 final class ComponentSettings {
@@ -67,14 +65,6 @@ final class ComponentSettings {
                 config.api().httpAccess(),
                 config.api().features(),
                 security.auth(),
-                audit(config, security),
                 extensions);
-    }
-
-    static @Nullable AuditConfig audit(NodeConfig config, Security security) {
-        var settings = config.security().audit().orElse(null);
-        return settings == null
-                ? null
-                : new AuditConfig(security.audit().orElseThrow(), settings.kinds(), settings.prefixes());
     }
 }

@@ -16,7 +16,6 @@ import io.actd.actors.peer.TcpNetwork;
 import io.actd.extensions.MemberSetup;
 import io.actd.extensions.OpenedMember;
 import io.actd.grpc.ApiServer;
-import io.actd.grpc.audit.AuditLog;
 import io.actd.node.config.InitialCluster;
 import io.actd.node.config.MemberIdentity;
 import io.actd.node.config.NodeConfig;
@@ -31,6 +30,7 @@ import io.actd.persistence.identity.MarkerFile;
 import io.actd.raft.LogRollbackException;
 import io.actd.requests.RequestProcessor;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -87,7 +87,8 @@ public final class Node {
 
     private volatile @Nullable RequestProcessor processor;
 
-    Node(NodeConfig config, Security security, Failpoints failpoints, HostProcess host, ShutdownThread shutdownThread) {
+    Node(NodeConfig config, Security security, Failpoints failpoints, HostProcess host, ShutdownThread shutdownThread)
+            throws StartupException {
         var clock = host.clock();
         var random =
                 new SplittableRandom(clock.nanoTime() ^ ProcessHandle.current().pid() << 40);
@@ -98,7 +99,12 @@ public final class Node {
         shutdownThread.onClose(MemoryBudgets::leaveProcess);
         this.metrics = new NodeMetrics(config);
         shutdownThread.onClose(metrics::close);
-        this.extensions = config.flags().setUpExtensions(metrics.registry(), environment);
+        try {
+            this.extensions = config.flags().setUpExtensions(metrics.registry(), environment);
+        } catch (UncheckedIOException e) {
+            throw StartupException.because(e);
+        }
+        shutdownThread.onClose(extensions::closed);
         var tls = new PeerTls(
                 () -> security.peersOrOpen(config),
                 () -> Security.memberHosts(config, opened.getNow(null)),
@@ -111,9 +117,6 @@ public final class Node {
         shutdownThread.onClose(startHost::close);
         shutdownThread.onClose(network::close);
         shutdownThread.onClose(cluster::close);
-        security.audit().ifPresent(audit -> metrics.bindAuditLog(audit::dropped));
-        var audited = ComponentSettings.audit(config, security);
-        if (audited != null) metrics.onMembershipChanged(new AuditLog(audited)::membershipChanged);
         this.system = systems.create(Guardian.create(this::member), PeerConfig.withoutCluster());
         this.listeners = new Listeners(system, config, metrics, security, extensions.forApi());
         this.restarter = new NodeRestarter(host, this::shutDown);

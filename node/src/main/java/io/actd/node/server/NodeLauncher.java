@@ -103,7 +103,6 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         if (wal.isPresent()) DataDir.checkRestored(new SystemDisk(), given);
         var config = wal.isPresent() ? given : withDiscoveredMembers(given);
         var security = Security.open(config);
-        security.audit().ifPresent(audit -> shutdownThread.onClose(audit::close));
         // A member that has a WAL ignores the bootstrap flags (spec OP-32).
         if (wal.isEmpty() && config.bootstrap().autoJoin().isEmpty()) InitialCluster.check(config);
         var mode = wal.<StartMode>map(StartMode.Restart::new)

@@ -8,7 +8,6 @@ import io.actd.extensions.BadValueException;
 import io.actd.extensions.Url;
 import io.actd.node.config.AuthSettings;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.log.AuditFile;
 import io.actd.node.tls.SelfSignedCertificate;
 import io.actd.node.tls.TlsContext;
 import io.actd.node.tls.TlsSettings;
@@ -33,19 +32,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The TLS contexts, authentication and audit log of a running member.
+ * The TLS contexts and the authentication of a running member.
  *
  * @param clients for {@code https} client and metrics URLs; empty if there are none
  * @param peers for {@code https} peer URLs; empty if there are none
  * @param auth how clients authenticate
- * @param audit empty if auditing is disabled
  */
-record Security(
-        Optional<TlsContext> clients,
-        Optional<TlsContext> peers,
-        PeerSecret peerSecret,
-        AuthConfig auth,
-        Optional<AuditFile> audit) {
+record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, PeerSecret peerSecret, AuthConfig auth) {
     private static final Logger log = LoggerFactory.getLogger(Security.class);
     private static final int MAX_SECRET_FILE_BYTES = 4096;
 
@@ -59,8 +52,7 @@ record Security(
                 open(config, "client", config.security().clients(), clientUrls),
                 open(config, "peer", config.security().peers(), nodeUrls.peers()),
                 peerSecret(config),
-                auth(config.security().auth()),
-                audit(config));
+                auth(config.security().auth()));
     }
 
     /** If processes join by themselves, whoever is admitted to the peer port can become a member. */
@@ -110,16 +102,6 @@ record Security(
         clients.ifPresent(tls -> all.addAll(tls.certificates("--")));
         peers.ifPresent(tls -> all.addAll(tls.certificates("--peer-")));
         return all;
-    }
-
-    private static Optional<AuditFile> audit(NodeConfig config) throws StartupException {
-        if (config.security().audit().isEmpty()) return Optional.empty();
-        var settings = config.security().audit().get();
-        try {
-            return Optional.of(new AuditFile(settings));
-        } catch (IOException e) {
-            throw new StartupException("--audit-log " + settings.file() + ": " + e.getMessage(), e);
-        }
     }
 
     private static AuthConfig auth(AuthSettings auth) throws TlsException {

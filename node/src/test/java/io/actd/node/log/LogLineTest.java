@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.actd.node.flag.ConfigException;
+import io.actd.persistence.environment.RotatingFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,10 +89,10 @@ class LogLineTest {
     @Test
     void rotationConfig_hasDefaultsAndRejectsWrongTypes() throws Exception {
         assertEquals(
-                new LogSettings.Rotation(100, 0, 3, false, true),
-                LogSettings.rotation("{\"maxbackups\": 3, \"compress\": true, \"filename\": \"x\"}"));
+                new RotatingFile.Rotation(100, 0, 3, false, true),
+                RotatingFile.Rotation.parse("{\"maxbackups\": 3, \"compress\": true, \"filename\": \"x\"}"));
         for (var bad : List.of("", "null", "[]", "{", "{} {}", "{\"maxsize\": \"large\"}")) {
-            assertThrows(ConfigException.class, () -> LogSettings.rotation(bad), bad);
+            assertThrows(IllegalArgumentException.class, () -> RotatingFile.Rotation.parse(bad), bad);
         }
     }
 
@@ -160,7 +160,7 @@ class LogLineTest {
     @Test // OP-87
     void fullFile_isRotatedAndOldBackupsDeleted() throws IOException {
         var file = dir.resolve("actd.log");
-        var rotation = new LogSettings.Rotation(1, 0, 2, false, true);
+        var rotation = new RotatingFile.Rotation(1, 0, 2, false, true);
         try (var out = new RotatingFile(file, rotation)) {
             var line = new byte[400_000];
             for (var i = 0; i < 9; i++) {
@@ -180,7 +180,7 @@ class LogLineTest {
     void rotation_keepsOtherFilesWithTheSamePrefix() throws IOException {
         var others = List.of(dir.resolve("actd-audit.log"), dir.resolve("actd-audit-2026-01-01T00-00-00.000.log"));
         for (var other : others) Files.createFile(other);
-        try (var out = new RotatingFile(dir.resolve("actd.log"), new LogSettings.Rotation(0, 0, 1, false, false))) {
+        try (var out = new RotatingFile(dir.resolve("actd.log"), new RotatingFile.Rotation(0, 0, 1, false, false))) {
             for (var i = 0; i < 3; i++) out.write('x');
         }
         assertTrue(others.stream().allMatch(Files::exists));

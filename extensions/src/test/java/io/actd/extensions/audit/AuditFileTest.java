@@ -1,9 +1,10 @@
-package io.actd.node.log;
+package io.actd.extensions.audit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.persistence.environment.RotatingFile;
 import io.actd.statemachine.operation.Operation.AuditKind;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -29,7 +30,7 @@ class AuditFileTest {
     private Path dir;
 
     private AuditFile open(String file, boolean blockWhenFull) throws IOException {
-        var rotation = new LogSettings.Rotation(1, 0, 0, false, false);
+        var rotation = new RotatingFile.Rotation(1, 0, 0, false, false);
         return new AuditFile(
                 new AuditSettings(Path.of(file), Set.of(AuditKind.READ), List.of(), blockWhenFull, rotation));
     }
@@ -58,7 +59,7 @@ class AuditFileTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void rotationsWithinOneMillisecond_keepAllBackups(boolean compressed) throws Exception {
-        var afterEachLine = new LogSettings.Rotation(0, 0, 0, false, compressed);
+        var afterEachLine = new RotatingFile.Rotation(0, 0, 0, false, compressed);
         try (var file = new RotatingFile(dir.resolve("audit.json"), afterEachLine)) {
             for (int i = 0; i < 200; i++) file.write(LINE);
         }

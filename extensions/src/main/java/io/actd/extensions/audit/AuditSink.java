@@ -1,9 +1,9 @@
-package io.actd.grpc.audit;
+package io.actd.extensions.audit;
 
 import java.util.concurrent.CompletableFuture;
 
 /** Receives the lines of the audit log without blocking the caller. Thread-safe. */
-public interface AuditSink {
+interface AuditSink {
     /**
      * Queues the first {@code length} bytes of {@code line} for writing.
      *

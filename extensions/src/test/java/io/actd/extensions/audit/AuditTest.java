@@ -1,4 +1,4 @@
-package io.actd.grpc;
+package io.actd.extensions.audit;
 
 import static io.actd.grpc.TestServer.await;
 import static io.actd.grpc.TestServer.bytes;
@@ -12,9 +12,10 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DynamicMessage;
-import io.actd.grpc.audit.AuditConfig;
-import io.actd.grpc.audit.AuditSink;
-import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.extensions.ExtensionServer;
+import io.actd.grpc.Json;
+import io.actd.grpc.TestServer;
+import io.actd.grpc.config.ApiExtensions;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.PutRequest;
@@ -22,12 +23,9 @@ import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
-import io.actd.protocol.api.Rpc;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
-import io.actd.protocol.election.Elections;
-import io.actd.protocol.extension.UndoRequest;
-import io.actd.protocol.lock.Locks;
+import io.actd.requests.RpcMethod;
 import io.actd.statemachine.operation.Operation.AuditKind;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor.MethodType;
@@ -75,10 +73,7 @@ class AuditTest {
 
     private TestServer start(Set<AuditKind> kinds, String... prefixes) throws Exception {
         var wanted = Stream.of(prefixes).map(ByteString::copyFromUtf8).toList();
-        var settings = new TestApiConfig();
-        settings.audit = new AuditConfig(lines, kinds, wanted);
-        var config = settings.build("3.7.1");
-        return TestServer.start(dir, config, ApiMetrics.NONE, 2L << 30, api -> api);
+        return ExtensionServer.start(dir, setup -> setup.addCallListener(new AuditLog(lines, kinds, wanted)));
     }
 
     private static void put(TestServer server, String key, String value) {
@@ -184,13 +179,8 @@ class AuditTest {
     @Test
     void everyRpc_isRecordedWithoutSecrets() throws Exception {
         try (var server = start(EnumSet.allOf(AuditKind.class))) {
-            var methods = Stream.of(
-                            Rpc.getDescriptor(),
-                            Locks.getDescriptor(),
-                            Elections.getDescriptor(),
-                            UndoRequest.getDescriptor().getFile())
-                    .flatMap(file -> file.getServices().stream())
-                    .flatMap(service -> service.getMethods().stream())
+            var methods = ApiExtensions.NONE.methods().all().stream()
+                    .map(RpcMethod::descriptor)
                     .toList();
             put(server, "first", "call"); // on a busy host, it takes longer than the deadline below
             lines.next();

@@ -1,4 +1,4 @@
-package io.actd.grpc.audit;
+package io.actd.extensions.audit;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;

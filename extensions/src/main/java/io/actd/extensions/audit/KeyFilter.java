@@ -1,4 +1,4 @@
-package io.actd.grpc.audit;
+package io.actd.extensions.audit;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;

@@ -1,7 +1,9 @@
-package io.actd.node.log;
+package io.actd.persistence.environment;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.io.MoreFiles;
-import io.actd.persistence.environment.Platform;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
@@ -24,19 +26,55 @@ import org.jspecify.annotations.Nullable;
  * A log file that is renamed to {@code name-<time>.ext} before it exceeds its maximum size (spec OP-87). A write never
  * spans two files. Not thread-safe.
  */
-final class RotatingFile extends OutputStream {
+public final class RotatingFile extends OutputStream {
     private static final Set<StandardOpenOption> TO_CREATE =
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH-mm-ss.SSS");
 
+    /**
+     * Log rotation settings (spec OP-87).
+     *
+     * @param maxMegabytes the size at which the file is rotated
+     * @param maxAgeDays older backups are deleted; 0 for no limit
+     * @param maxBackups the number of backups to keep; 0 for all
+     * @param localTime whether backup names use local time instead of UTC
+     * @param compress whether to gzip backups
+     */
+    public record Rotation(long maxMegabytes, long maxAgeDays, int maxBackups, boolean localTime, boolean compress) {
+        private static final long DEFAULT_MEGABYTES = 100;
+
+        /** {@code maxsize} is in MB, {@code maxage} in days. */
+        private record Json(long maxsize, long maxage, int maxbackups, boolean localtime, boolean compress) {}
+
+        /**
+         * Reads the JSON object of etcd's {@code --log-rotation-config-json}, and ignores unknown fields.
+         *
+         * @throws IllegalArgumentException with a message for the operator
+         */
+        public static Rotation parse(String text) {
+            var mapper = new ObjectMapper()
+                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+            try {
+                var json = mapper.readValue(text, Json.class);
+                if (json == null) throw new IllegalArgumentException("log rotation config json: not an object");
+                long megabytes = json.maxsize == 0 ? DEFAULT_MEGABYTES : json.maxsize;
+                return new Rotation(megabytes, json.maxage, json.maxbackups, json.localtime, json.compress);
+            } catch (JsonProcessingException e) {
+                throw new IllegalArgumentException("log rotation config json: " + e.getOriginalMessage(), e);
+            }
+        }
+    }
+
     private final Path file;
-    private final LogSettings.Rotation rotation;
+    private final Rotation rotation;
     private OutputStream out;
     private long size;
     private long rotatedMillis;
     private @Nullable Thread cleanupThread;
 
-    RotatingFile(Path file, LogSettings.Rotation rotation) throws IOException {
+    /** Opens the file for appending, and creates it if necessary. */
+    public RotatingFile(Path file, Rotation rotation) throws IOException {
         this.file = file;
         this.rotation = rotation;
         this.out = open(file);
@@ -52,7 +90,7 @@ final class RotatingFile extends OutputStream {
     }
 
     /** Reopens the file if it has been moved, deleted or truncated. */
-    void reopenIfMoved() throws IOException {
+    public void reopenIfMoved() throws IOException {
         if (Files.exists(file) && (!Files.isRegularFile(file) || Files.size(file) >= size)) return;
         out.close();
         out = open(file);

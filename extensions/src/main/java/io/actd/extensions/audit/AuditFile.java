@@ -1,6 +1,6 @@
-package io.actd.node.log;
+package io.actd.extensions.audit;
 
-import io.actd.grpc.audit.AuditSink;
+import io.actd.persistence.environment.RotatingFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * wait for the disk. If the disk is full or too slow, the buffer fills up to a limit. Then, depending on
  * {@code --audit-log-overflow}, lines are dropped and counted, or requests wait.
  */
-public final class AuditFile implements AuditSink, AutoCloseable {
+final class AuditFile implements AuditSink, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditFile.class);
     private static final int LIMIT_BYTES = 8 << 20;
     private static final int CHUNK_BYTES = 256 << 10;
@@ -42,7 +42,7 @@ public final class AuditFile implements AuditSink, AutoCloseable {
      *
      * @throws IOException if the file cannot be opened
      */
-    public AuditFile(AuditSettings settings) throws IOException {
+    AuditFile(AuditSettings settings) throws IOException {
         this.file = new RotatingFile(settings.file(), settings.rotation());
         this.blockWhenFull = settings.blockWhenFull();
         this.maxBytes = blockWhenFull ? 2 * LIMIT_BYTES : LIMIT_BYTES;
@@ -54,7 +54,7 @@ public final class AuditFile implements AuditSink, AutoCloseable {
     }
 
     /** Returns the number of lines dropped since startup. */
-    public synchronized long dropped() {
+    synchronized long dropped() {
         return dropped;
     }
 

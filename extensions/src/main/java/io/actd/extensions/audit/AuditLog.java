@@ -1,8 +1,11 @@
-package io.actd.grpc.audit;
+package io.actd.extensions.audit;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
+import io.actd.actors.api.MemberEvent;
+import io.actd.actors.api.MemberListener;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.MembershipEvent;
 import io.actd.requests.Call;
@@ -18,14 +21,16 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Writes one line of JSON for each request when it completes, and for each change of managed membership. */
-public final class AuditLog implements CallListener {
+final class AuditLog implements CallListener, MemberListener {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
@@ -43,15 +48,17 @@ public final class AuditLog implements CallListener {
         }
     }
 
-    private final AuditConfig config;
+    private final AuditSink sink;
+    private final Set<AuditKind> kinds;
     private final KeyFilter keys;
 
     private final Map<MethodDescriptor, MethodInfo> methodInfos = new ConcurrentHashMap<>();
 
-    /** Creates the log of one member. */
-    public AuditLog(AuditConfig config) {
-        this.config = config;
-        this.keys = new KeyFilter(config.prefixes());
+    /** @param prefixes only requests with a key under one of these, and requests without keys, are recorded; empty for all */
+    AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes) {
+        this.sink = sink;
+        this.kinds = kinds;
+        this.keys = new KeyFilter(prefixes);
     }
 
     @Override
@@ -70,12 +77,12 @@ public final class AuditLog implements CallListener {
     /** Returns a stage for which a request must wait while the sink is full, or null. */
     @Nullable
     CompletionStage<?> awaitCapacity() {
-        var capacity = config.sink().awaitCapacity();
+        var capacity = sink.awaitCapacity();
         return capacity.isDone() ? null : capacity;
     }
 
     private boolean records(@Nullable AuditKind kind) {
-        return kind != null && config.kinds().contains(kind);
+        return kind != null && kinds.contains(kind);
     }
 
     /** Starts the record of a request, unless its kind is not recorded. It finds the user now, because the token may expire. */
@@ -86,9 +93,13 @@ public final class AuditLog implements CallListener {
         return new Entry(info, operation.request(), call.caller(), call.userName(), System.nanoTime());
     }
 
-    /** Records a change that this member has applied, if the kind {@code admin} is recorded. Does not block. */
-    public void membershipChanged(MembershipEvent event) {
-        if (!records(AuditKind.ADMIN)) return;
+    @Override
+    public void onEvent(MemberEvent event) {
+        if (event instanceof MemberEvent.FromExtension(MembershipEvent change) && records(AuditKind.ADMIN))
+            write(change);
+    }
+
+    private void write(MembershipEvent event) {
         try (var line = new AuditRecord()) {
             var json = line.json;
             json.writeStartObject();
@@ -102,7 +113,7 @@ public final class AuditLog implements CallListener {
             line.writeField("reason", event.getReason());
             json.writeEndObject();
             json.writeEndObject();
-            line.writeTo(config.sink());
+            line.writeTo(sink);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -157,7 +168,7 @@ public final class AuditLog implements CallListener {
                 if (revision > 0) json.writeNumberField("revision", revision);
                 json.writeNumberField("us", micros);
                 json.writeEndObject();
-                line.writeTo(config.sink());
+                line.writeTo(sink);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

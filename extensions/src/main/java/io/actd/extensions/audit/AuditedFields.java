@@ -1,4 +1,4 @@
-package io.actd.grpc.audit;
+package io.actd.extensions.audit;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -14,10 +14,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes the audited fields of one message type. Only fields on an allowlist are recorded, which excludes values,
- * passwords, tokens, and any field that a later version of etcd may add.
+ * Writes the audited fields of one message type. Only the fields on an allowlist are recorded, so that a new field cannot leak a value
+ * or a password. {@code AuditedFieldsTest} fails until each field of a new request is either listed here or left out on purpose.
  */
-final class AuditedFields {
+public final class AuditedFields {
     private static final Set<String> ALLOWLIST = Set.of(
             // keys and revisions
             "key",
@@ -67,6 +67,7 @@ final class AuditedFields {
             "isLearner",
             "memberID",
             "targetID",
+            "target_id",
             "alarm",
             "action",
             "version",
@@ -86,6 +87,13 @@ final class AuditedFields {
 
     private final List<Field> fields = new ArrayList<>();
 
+    private AuditedFields() {}
+
+    /** Returns whether the audit log shows this field of a request. */
+    public static boolean isRecorded(FieldDescriptor field) {
+        return ALLOWLIST.contains(field.getName());
+    }
+
     static AuditedFields of(Descriptor type) {
         return of(type, new HashMap<>());
     }
@@ -97,7 +105,7 @@ final class AuditedFields {
         var auditedFields = new AuditedFields();
         known.put(type, auditedFields);
         for (var field : type.getFields()) {
-            if (!ALLOWLIST.contains(field.getName())) continue;
+            if (!isRecorded(field)) continue;
             boolean nests = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
             auditedFields.fields.add(new Field(field, nests ? of(field.getMessageType(), known) : null));
         }
