@@ -14,6 +14,7 @@ import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.transport.ClientPort;
 import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.grpc.transport.RequestClassifier;
+import io.actd.grpc.transport.StatusGate;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RequestSettings;
 import java.io.IOException;
@@ -39,6 +40,7 @@ public final class ApiServer {
     private final GrpcHandler grpcHandler;
     private final List<HttpHandler> httpHandlers;
     private final HttpEndpoints httpEndpoints;
+    private final StatusGate statusGate;
 
     /**
      * Loads many classes, so call it while the member is still joining its cluster.
@@ -70,6 +72,12 @@ public final class ApiServer {
                         .toList();
         this.httpEndpoints =
                 new HttpEndpoints(processor, config, metrics, materializer, gateway, httpHandlers, serving);
+        this.statusGate = new StatusGate(methods.all(), Routes.of(methods), httpHandlers);
+    }
+
+    /** Returns the gate for the endpoints of the client ports. */
+    public StatusGate statusGate() {
+        return statusGate;
     }
 
     /**

@@ -160,7 +160,7 @@ public final class Call implements Requester {
                 switch (policy.servedBy()) {
                     case VOTERS -> true;
                     case READERS -> !processor.settings().learnerReads();
-                    case ALL -> false;
+                    case ALL, ALL_WITHOUT_QUORUM -> false;
                 };
         if (needsVoter && member().isManualLearner()) return EtcdError.NOT_SUPPORTED_FOR_LEARNER; // spec M-14
         var outOfService = serviceError();

@@ -110,6 +110,14 @@ final class ConsoleEndpoint implements HttpHandler {
         return PATHS.matcher(target).matches();
     }
 
+    /** Only a browser gets a response for the root, because a load balancer would take any response there as a sign of health. */
+    @Override
+    public boolean servesWithoutQuorum(String path, String accept) {
+        return path.equals("/")
+                ? accept.contains("text/html")
+                : PATHS.matcher(path).matches();
+    }
+
     @Override
     public boolean authenticates() {
         return false;

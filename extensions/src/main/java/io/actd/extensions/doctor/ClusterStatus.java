@@ -23,7 +23,8 @@ public record ClusterStatus(ClusterStatusRequest request, String servicePrefix, 
 
     @Override
     public Policy policy() {
-        return Policy.read(Priority.STATUS, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+        return Policy.read(
+                Priority.STATUS, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL_WITHOUT_QUORUM);
     }
 
     @Override

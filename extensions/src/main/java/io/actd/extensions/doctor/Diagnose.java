@@ -17,7 +17,8 @@ public record Diagnose(DiagnoseRequest request, ClusterStatus clusterStatus, Tim
         implements StatusReport {
     @Override
     public Policy policy() {
-        return Policy.read(Priority.STATUS, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+        return Policy.read(
+                Priority.STATUS, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL_WITHOUT_QUORUM);
     }
 
     @Override

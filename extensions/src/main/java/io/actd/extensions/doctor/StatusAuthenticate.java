@@ -18,7 +18,8 @@ import java.util.concurrent.CompletionStage;
 public record StatusAuthenticate(StatusAuthenticateRequest request) implements Login {
     @Override
     public Policy policy() {
-        return Policy.read(Priority.ADMIN, AuditKind.AUTH, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+        return Policy.read(
+                Priority.ADMIN, AuditKind.AUTH, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL_WITHOUT_QUORUM);
     }
 
     @Override

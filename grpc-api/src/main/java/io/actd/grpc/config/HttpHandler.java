@@ -10,6 +10,16 @@ public interface HttpHandler {
     /** Returns whether this handler serves a path. The path is as the client wrote it, with its query, and is not normalized. */
     boolean serves(String method, String target);
 
+    /**
+     * Returns whether a member that has started without a quorum serves this request. It closes the connection of any other.
+     *
+     * @param path as the client wrote it, without the query
+     * @param accept the value of the Accept header; empty if there is none
+     */
+    default boolean servesWithoutQuorum(String path, String accept) {
+        return false;
+    }
+
     /** Returns whether the handler acts on behalf of a user. Like the JSON gateway, it then rejects a certificate as a credential. */
     boolean authenticates();
 

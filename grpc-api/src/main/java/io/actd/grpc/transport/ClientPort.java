@@ -241,10 +241,6 @@ public final class ClientPort {
         return Objects.requireNonNull(queues.get(loop));
     }
 
-    boolean isStatusOnly() {
-        return endpoint.statusOnly().getAsBoolean();
-    }
-
     /** Whether connections with waiting requests should slow down their clients. */
     boolean isMemoryScarce() {
         var all = memory.of(MemoryBudgets.Budget.CONNECTIONS);

@@ -119,7 +119,7 @@ abstract class Exchange {
 
     /** False if the port does not serve this request yet, or if there is no memory for the metadata. */
     final boolean open(RequestHead request) {
-        if (connection.port.isStatusOnly() && !StatusRequests.includes(request)) return false;
+        if (!connection.port.endpoint.gate().admits(request)) return false;
         var opened = new Admission(this, request);
         memory = opened.sender.memory().of(MemoryBudgets.Budget.CONNECTIONS);
         if (!tryHold(request.sizeBytes())) {

@@ -1,21 +1,12 @@
 package io.actd.grpc.transport;
 
 import static io.netty.handler.codec.http2.Http2Error.ENHANCE_YOUR_CALM;
-import static io.netty.handler.codec.http2.Http2Error.INTERNAL_ERROR;
-import static io.netty.handler.codec.http2.Http2Error.NO_ERROR;
 import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
-import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
 
-import io.actd.grpc.rpc.FrameValidator;
-import io.actd.grpc.rpc.GrpcResponses;
 import io.actd.requests.Limit;
-import io.actd.requests.RpcException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionEncoder;
@@ -39,37 +30,29 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2PromisedRequestVerifier;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
-import io.netty.util.AsciiString;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.List;
-import java.util.Locale;
 import java.util.Queue;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.HttpProtocol;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.model.HttpProtocols;
 import org.jspecify.annotations.Nullable;
-import scala.Tuple2;
 
-/** Turns the streams of an HTTP/2 connection into exchanges. A request that cannot be served fails alone. */
+/**
+ * Turns the streams of an HTTP/2 connection into {@link Http2Exchange}s. Netty parses the frames and implements flow control. This class
+ * adds three things:
+ *
+ * <ul>
+ *   <li>A request that cannot be served fails alone, and leaves the other streams of the connection open.
+ *   <li>A client that floods the member with frames which carry no request loses its connection.
+ *   <li>While many requests wait for memory, new streams get a small window, so that their bodies stay with the client.
+ * </ul>
+ */
 final class Http2Handler extends Http2ConnectionHandler {
     private static final HttpProtocol HTTP_2 =
             (HttpProtocol) HttpProtocols.getForKey("HTTP/2.0").get();
-
-    /** The response headers of a gRPC call that has not failed immediately. */
-    private static final Http2Headers GRPC_HEADERS = ReadOnlyHttp2Headers.serverHeaders(
-            false,
-            HttpResponseStatus.OK.codeAsText(),
-            HttpHeaderNames.CONTENT_TYPE,
-            AsciiString.cached("application/grpc"));
-
-    /** How far a client may send ahead of the handler's reading, beyond the initial window. */
-    private static final int STREAM_WINDOW_BYTES = 192 << 10;
 
     /** The initial window while many requests wait for memory. It suffices for their lengths, and for small requests. */
     private static final int NARROW_WINDOW_BYTES = 1 << 10;
@@ -88,32 +71,35 @@ final class Http2Handler extends Http2ConnectionHandler {
     /** How long headers without data wait for it, before the handler gets the request. */
     private static final Duration DATA_DELAY = Duration.ofMillis(10);
 
-    /**
-     * How long the acknowledgement of a ping may wait for a response with which it can share a system call. gRPC's clients estimate the
-     * bandwidth with a ping after every response.
-     */
-    private static final Duration PING_ACK_DELAY = Duration.ofMillis(20);
+    /** A request with the protocol and the attributes of this connection. */
+    final HttpRequest template;
+
+    final Http2Pings pings;
 
     private final ClientConnection client;
     private final PortSettings settings;
-    private final HttpRequest template;
     private final Http2Connection.PropertyKey key = connection().newKey();
 
     /** Incomplete requests of the current read. They are dispatched after it, because a complete request needs no stream. */
-    private final Queue<StreamExchange> incomplete = new ArrayDeque<>();
+    private final Queue<Http2Exchange> incomplete = new ArrayDeque<>();
 
-    private int waitingBodies;
-    private boolean narrow;
-    private boolean settingsAcknowledged;
+    /** The requests on which the handler works, including those that their client has reset. */
     private int unhandled;
+
+    /** The requests whose bodies have no memory yet. */
+    private int waitingBodies;
+
+    /** Whether the initial window is {@link #NARROW_WINDOW_BYTES}. */
+    private boolean narrow;
+
+    private boolean settingsAcknowledged;
+
+    // The counts by which a flood is recognized.
     private int settingsFrames;
-    private int idleFrames;
     private int unreadPingAcks;
-    private @Nullable Long unacknowledgedPing;
-    private boolean pingAckScheduled;
+    private int idleFrames;
     private long idleFramesSinceNanos = System.nanoTime();
-    private boolean receivedSincePing;
-    private @Nullable Future<?> pingTimer;
+
     private @Nullable Http2Shutdown shutdown;
 
     static Http2Handler create(ClientConnection client) {
@@ -143,6 +129,7 @@ final class Http2Handler extends Http2ConnectionHandler {
                         .maxConcurrentStreams(client.port.settings.maxStreams)
                         .initialWindowSize(client.port.settings.initialWindowBytes));
         this.client = client;
+        this.pings = new Http2Pings(this, client);
         this.settings = client.port.settings;
         this.template = client.template().withProtocol(HTTP_2);
         gracefulShutdownTimeoutMillis(-1); // ClientPort.stop has the timeout
@@ -150,14 +137,14 @@ final class Http2Handler extends Http2ConnectionHandler {
         connection().addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamClosed(Http2Stream stream) {
-                if (stream.removeProperty(key) instanceof StreamExchange exchange) exchange.close();
+                if (stream.removeProperty(key) instanceof Http2Exchange exchange) exchange.close();
             }
         });
     }
 
     /** Stands for a header block that is malformed or too large. */
-    private static final class InvalidHeaders extends DefaultHttp2Headers {
-        private final boolean tooLarge;
+    static final class InvalidHeaders extends DefaultHttp2Headers {
+        final boolean tooLarge;
 
         InvalidHeaders(boolean tooLarge) {
             this.tooLarge = tooLarge;
@@ -191,12 +178,12 @@ final class Http2Handler extends Http2ConnectionHandler {
         windows.incrementWindowSize(
                 connection().connectionStream(), settings.connectionWindowBytes - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
         client.flushSoon();
-        if (settings.pingInterval.isPositive()) checkAliveAfter(context, settings.pingInterval, false);
+        pings.start(context);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
-        receivedSincePing = true;
+        pings.onReceived();
         super.channelRead(context, message);
     }
 
@@ -212,7 +199,7 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) throws Exception {
-        if (pingTimer != null) pingTimer.cancel(false);
+        pings.stop();
         super.channelInactive(context);
     }
 
@@ -241,26 +228,26 @@ final class Http2Handler extends Http2ConnectionHandler {
         if (outbound && error.error() == Http2Error.STREAM_CLOSED) return;
         super.onStreamError(context, outbound, cause, error);
         if (!outbound) client.onDecoded();
-        // Resets that the client provokes count like those that it sends (CVE-2025-8671). DATA that was in flight is
-        // exempt.
+        // A reset that the client provokes counts like one that it sends (CVE-2025-8671).
+        // DATA that was on its way to a closed stream does not count.
         if (!outbound && error.error() != Http2Error.STREAM_CLOSED && isFlood()) onError(context, false, flood());
     }
 
-    private void checkAliveAfter(ChannelHandlerContext context, Duration delay, boolean pinged) {
-        pingTimer = client.schedule(() -> checkAlive(context, pinged), delay);
+    boolean hasTooManyStreams() {
+        return Math.max(connection().numActiveStreams() - 1, unhandled - MAX_CANCELLED) >= settings.maxStreams;
     }
 
-    private void checkAlive(ChannelHandlerContext context, boolean pinged) {
-        if (receivedSincePing || connection().numActiveStreams() == 0) {
-            checkAliveAfter(context, settings.pingInterval, false);
-        } else if (pinged) {
-            client.abort(Limit.IDLE);
-        } else {
-            encoder().writePing(context, false, 0, context.newPromise());
-            client.flushSoon();
-            checkAliveAfter(context, settings.pingTimeout, true);
-        }
-        receivedSincePing = false;
+    void dispatchAfterRead(Http2Exchange exchange) {
+        incomplete.add(exchange);
+    }
+
+    void addUnhandled(int change) {
+        unhandled += change;
+    }
+
+    void addWaitingBodies(ChannelHandlerContext context, int change) {
+        waitingBodies += change;
+        updateInitialWindow(context);
     }
 
     /** Sends one change at a time, because Netty remembers each until the client acknowledges it. */
@@ -273,11 +260,6 @@ final class Http2Handler extends Http2ConnectionHandler {
         var changed = new Http2Settings().initialWindowSize(narrow ? NARROW_WINDOW_BYTES : settings.initialWindowBytes);
         encoder().writeSettings(context, changed, context.newPromise());
         client.flushSoon();
-    }
-
-    private void acknowledgePing(ChannelHandlerContext context) {
-        if (unacknowledgedPing != null) encoder().writePing(context, true, unacknowledgedPing, context.newPromise());
-        unacknowledgedPing = null;
     }
 
     /** Counts a frame that carries no request. */
@@ -309,13 +291,13 @@ final class Http2Handler extends Http2ConnectionHandler {
                 boolean last) {
             client.onDecoded();
             var stream = connection().stream(id);
-            if (stream.getProperty(key) instanceof StreamExchange open) {
+            if (stream.getProperty(key) instanceof Http2Exchange open) {
                 // Trailers, which no handler reads.
                 if (!last || headers instanceof InvalidHeaders || headers.method() != null) open.reset(PROTOCOL_ERROR);
                 else open.receive(Unpooled.EMPTY_BUFFER, true);
                 return;
             }
-            var exchange = new StreamExchange(context, stream);
+            var exchange = new Http2Exchange(client, Http2Handler.this, context, stream);
             stream.setProperty(key, exchange);
             if (!exchange.open(headers)) return;
             if (last) exchange.receive(Unpooled.EMPTY_BUFFER, true);
@@ -327,7 +309,7 @@ final class Http2Handler extends Http2ConnectionHandler {
                 throws Http2Exception {
             client.onDecoded();
             if (!data.isReadable() && !last) onIdleFrame();
-            else if (connection().stream(id).getProperty(key) instanceof StreamExchange exchange)
+            else if (connection().stream(id).getProperty(key) instanceof Http2Exchange exchange)
                 exchange.receive(data, last);
             return padding;
         }
@@ -362,17 +344,7 @@ final class Http2Handler extends Http2ConnectionHandler {
             unreadPingAcks = context.channel().isWritable() ? 0 : unreadPingAcks + 1;
             if (unreadPingAcks > MAX_UNREAD_PING_ACKS) throw flood();
             onIdleFrame();
-            acknowledgePing(context);
-            unacknowledgedPing = data;
-            if (pingAckScheduled) return;
-            pingAckScheduled = true;
-            client.schedule(
-                    () -> {
-                        pingAckScheduled = false;
-                        if (unacknowledgedPing != null) client.flushSoon();
-                        acknowledgePing(context);
-                    },
-                    PING_ACK_DELAY);
+            pings.onPing(context, data);
         }
 
         @Override
@@ -395,136 +367,6 @@ final class Http2Handler extends Http2ConnectionHandler {
 
         private void onIdleFrame() throws Http2Exception {
             if (isFlood()) throw flood();
-        }
-    }
-
-    private final class StreamExchange extends Exchange {
-        private final ChannelHandlerContext context;
-        private final Http2Stream stream;
-
-        StreamExchange(ChannelHandlerContext context, Http2Stream stream) {
-            super(client);
-            this.context = context;
-            this.stream = stream;
-        }
-
-        /** False if the stream was reset. */
-        boolean open(Http2Headers headers) {
-            if (Math.max(connection().numActiveStreams() - 1, unhandled - MAX_CANCELLED) >= settings.maxStreams) {
-                client.reportExceeded(Limit.CALLS);
-                reset(REFUSED_STREAM);
-            } else if (headers instanceof InvalidHeaders invalid && invalid.tooLarge) {
-                reject(RequestHead.tooLarge());
-            } else if (headers.method() == null
-                    || headers.scheme() == null
-                    || headers.path() == null
-                    || headers.status() != null) {
-                client.reportExceeded(Limit.METADATA);
-                reset(PROTOCOL_ERROR);
-            } else if (!open(new RequestHead(
-                    headers.method().toString(), headers.path().toString(), headers.authority(), headers))) {
-                reset(REFUSED_STREAM);
-            }
-            return !isClosed();
-        }
-
-        void receive(ByteBuf data, boolean last) {
-            boolean first = isNew() && body.receivedBytes() < FrameValidator.PREFIX_BYTES;
-            if (!body.add(data, last)) {
-                client.reportExceeded(Limit.MEMORY);
-                if (isNew()) fail(RpcException.noMemory());
-                else reset(ENHANCE_YOUR_CALM);
-            } else if (last || body.isTooLong()) {
-                dispatch();
-            } else if (first) {
-                incomplete.add(this);
-            }
-        }
-
-        @Override
-        HttpRequest template() {
-            return template;
-        }
-
-        @Override
-        void addUnhandled(int change) {
-            unhandled += change;
-        }
-
-        @Override
-        void addWaitingBodies(int change) {
-            waitingBodies += change;
-            updateInitialWindow(context);
-        }
-
-        /** A surplus of at least the initial window makes Netty send the update now, and keeps the stream open if that window shrinks. */
-        @Override
-        void allow(int bytes) {
-            try {
-                decoder()
-                        .flowController()
-                        .incrementWindowSize(
-                                stream, bytes + Math.max(STREAM_WINDOW_BYTES, settings.initialWindowBytes));
-                client.flushSoon();
-            } catch (Http2Exception e) {
-                onError(context, true, e);
-            }
-        }
-
-        @Override
-        ChannelFuture writeHeaders(HttpResponse response, boolean last) {
-            if (!last
-                    && response.entity().getContentType() == GrpcResponses.GRPC
-                    && !response.getHeaders().iterator().hasNext())
-                return encoder().writeHeaders(context, stream.id(), GRPC_HEADERS, 0, false, context.newPromise());
-            var headers = new DefaultHttp2Headers(false)
-                    .status(Integer.toString(response.status().intValue()));
-            forEachHeader(response, (name, value) -> headers.add(name.toLowerCase(Locale.ROOT), value));
-            return encoder().writeHeaders(context, stream.id(), headers, 0, last, context.newPromise());
-        }
-
-        @Override
-        ChannelFuture writeData(ByteBuf bytes, long remainingBytes) {
-            acknowledgePing(context);
-            return encoder().writeData(context, stream.id(), bytes, 0, false, context.newPromise());
-        }
-
-        @Override
-        ChannelFuture writeEnd(List<Tuple2<String, String>> trailers) {
-            if (trailers.isEmpty())
-                return encoder().writeData(context, stream.id(), Unpooled.EMPTY_BUFFER, 0, true, context.newPromise());
-            var headers = new DefaultHttp2Headers(false, 2);
-            for (var trailer : trailers) headers.add(trailer._1(), truncated(trailer._2()));
-            return encoder().writeHeaders(context, stream.id(), headers, 0, true, context.newPromise());
-        }
-
-        @Override
-        void onConsumed(int bytes) {
-            if (isClosed() || body.isComplete()) return;
-            try {
-                if (decoder().flowController().consumeBytes(stream, bytes)) client.flushSoon();
-            } catch (Http2Exception e) {
-                onError(context, true, e);
-            }
-        }
-
-        /** Netty closes a stream that both sides have ended. NO_ERROR asks the client to stop sending (RFC 9113 §8.1). */
-        @Override
-        void closeIfDone() {
-            if (sender.isComplete() && body.isDiscarding() && !body.isComplete()) reset(NO_ERROR);
-        }
-
-        /** INTERNAL_ERROR leaves open whether the request was executed. */
-        @Override
-        void reset() {
-            reset(INTERNAL_ERROR);
-        }
-
-        void reset(Http2Error error) {
-            if (isClosed()) return;
-            close();
-            resetStream(context, stream.id(), error.code(), context.newPromise());
-            client.flushSoon();
         }
     }
 }

@@ -4,7 +4,6 @@ import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslContext;
 import java.net.SocketAddress;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,19 +12,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address an {@link java.net.InetSocketAddress} or a {@link java.net.UnixDomainSocketAddress}
  * @param plaintext whether connections without TLS are served
- * @param tls the context for a new TLS connection, which should offer {@link #ALPN}; null if TLS is not served
- * @param statusOnly whether the member is not ready yet, so that only the status of the cluster is served. Meanwhile {@code tls}
- *     should offer {@link #ALPN_HTTP_1_FIRST}
+ * @param tls the context for a new TLS connection, which should offer {@link StatusGate#alpn}; null if TLS is not served
+ * @param gate restricts the port while the member has no quorum
  */
 public record ListenEndpoint(
-        SocketAddress address, boolean plaintext, @Nullable Supplier<SslContext> tls, BooleanSupplier statusOnly) {
+        SocketAddress address, boolean plaintext, @Nullable Supplier<SslContext> tls, StatusGate gate) {
     /** HTTP/2 is preferred. A client that offers neither protocol is served too. */
     public static final ApplicationProtocolConfig ALPN =
             alpn(ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1);
-
-    /** Makes browsers use HTTP/1.1, because over HTTP/2 they cannot be told from gRPC clients before their first request. */
-    public static final ApplicationProtocolConfig ALPN_HTTP_1_FIRST =
-            alpn(ApplicationProtocolNames.HTTP_1_1, ApplicationProtocolNames.HTTP_2);
 
     /**
      * @throws IllegalArgumentException if neither plaintext nor TLS is served
@@ -36,10 +30,10 @@ public record ListenEndpoint(
 
     /** Creates an endpoint that serves all requests. */
     public ListenEndpoint(SocketAddress address, boolean plaintext, @Nullable Supplier<SslContext> tls) {
-        this(address, plaintext, tls, () -> false);
+        this(address, plaintext, tls, StatusGate.unrestricted());
     }
 
-    private static ApplicationProtocolConfig alpn(String... protocols) {
+    static ApplicationProtocolConfig alpn(String... protocols) {
         return new ApplicationProtocolConfig(
                 ApplicationProtocolConfig.Protocol.ALPN,
                 ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,

@@ -47,15 +47,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     private void detectHttp(ChannelHandlerContext context, ByteBuf in) {
         boolean http2 = HTTP2.equals(in.toString(in.readerIndex(), HTTP2.length(), StandardCharsets.US_ASCII));
-        if (!http2 || !connection.port.isStatusOnly()) {
-            startHttp(context, http2);
-            return;
-        }
-        switch (StatusRequests.preface(in)) {
-            case INCOMPLETE -> {}
-            case STATUS -> startHttp(context, true);
-            case OTHER -> {
-                // Without the server's SETTINGS frame, gRPC clients handle this like a refused connection.
+        switch (http2 ? connection.port.endpoint.gate().checkPreface(in) : StatusGate.Decision.SERVE) {
+            case READ_MORE -> {}
+            case SERVE -> startHttp(context, http2);
+            case CLOSE -> {
                 in.skipBytes(in.readableBytes());
                 connection.abort();
             }
@@ -96,8 +91,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
                 return;
             }
             connection.onHandshake(secure.engine().getSession());
-            if (ApplicationProtocolNames.HTTP_2.equals(secure.applicationProtocol()) && !connection.port.isStatusOnly())
-                startHttp(context, true);
+            boolean http2 = ApplicationProtocolNames.HTTP_2.equals(secure.applicationProtocol());
+            if (http2 && !connection.port.endpoint.gate().isStatusOnly()) startHttp(context, true);
         }
     }
 

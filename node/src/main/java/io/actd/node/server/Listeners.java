@@ -13,6 +13,7 @@ import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.transport.ClientPort;
 import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.grpc.transport.RequestClassifier;
+import io.actd.grpc.transport.StatusGate;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.persistence.environment.Clock;
@@ -35,7 +36,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -73,7 +73,6 @@ final class Listeners {
     /** Null until {@link #bindMember} is called. */
     private volatile @Nullable HttpEndpoints endpoints;
 
-    private volatile boolean statusOnly;
     private volatile boolean clientsOpen;
     private volatile boolean closing;
 
@@ -103,7 +102,7 @@ final class Listeners {
         var memory = MemoryBudgets.ofHeap(METRICS_HEAP_BYTES);
         open(
                 config.urls().metrics(),
-                () -> false,
+                StatusGate.unrestricted(),
                 endpoint -> new ClientPort(
                         endpoint, handler, RequestClassifier.BY_ADDRESS, system, apiConfig, memory, limits),
                 port -> stops.add(() -> port.stop(GRACE_PERIOD)));
@@ -182,7 +181,7 @@ final class Listeners {
             }
         }
         try {
-            statusOnly = true;
+            api.statusGate().setStatusOnly(true);
             bindClients(api);
             log.atWarn()
                     .addKeyValue("client-urls", clientUrls)
@@ -198,11 +197,11 @@ final class Listeners {
         var urls = config.urls();
         clientUrls.addAll(open(
                 urls.clients(),
-                () -> statusOnly,
+                api.statusGate(),
                 endpoint -> api.bind(endpoint, urls.http().isEmpty() ? TrafficType.ALL : TrafficType.GRPC),
                 clientPorts::add));
         httpUrls.addAll(open(
-                urls.http(), () -> statusOnly, endpoint -> api.bind(endpoint, TrafficType.HTTP), clientPorts::add));
+                urls.http(), api.statusGate(), endpoint -> api.bind(endpoint, TrafficType.HTTP), clientPorts::add));
     }
 
     /**
@@ -211,7 +210,7 @@ final class Listeners {
      */
     void openClients(ApiServer api) throws StartupException {
         var urls = config.urls();
-        statusOnly = false;
+        api.statusGate().setStatusOnly(false);
         bindClients(api);
         clientsOpen = true;
         log.info("ready to serve client requests");
@@ -225,13 +224,13 @@ final class Listeners {
     }
 
     /** Returns the URLs with their actual ports. URLs that differ only in whether they use TLS share one socket. */
-    private List<String> open(List<Url> urls, BooleanSupplier statusOnly, Binder binder, Consumer<ClientPort> onOpened)
+    private List<String> open(List<Url> urls, StatusGate gate, Binder binder, Consumer<ClientPort> onOpened)
             throws StartupException {
         var byAddress = urls.stream()
                 .collect(Collectors.groupingBy(Listeners::address, LinkedHashMap::new, Collectors.toList()));
         var open = new ArrayList<String>();
         for (var shared : byAddress.values()) {
-            var port = bind(shared, statusOnly, binder);
+            var port = bind(shared, gate, binder);
             onOpened.accept(port);
             for (var url : shared)
                 open.add(url.unix() ? url.text() : url.scheme() + "://" + url.authority(port.port()));
@@ -245,17 +244,15 @@ final class Listeners {
                 : new InetSocketAddress(url.host(), url.portNumber());
     }
 
-    private ClientPort bind(List<Url> shared, BooleanSupplier statusOnly, Binder binder) throws StartupException {
+    private ClientPort bind(List<Url> shared, StatusGate gate, Binder binder) throws StartupException {
         var url = shared.getFirst();
         boolean plaintext = !shared.stream().allMatch(Url::secure);
         boolean tls = shared.stream().anyMatch(Url::secure);
-        Supplier<SslContext> context = () -> security.clients()
-                .orElseThrow()
-                .clientPort(statusOnly.getAsBoolean() ? ListenEndpoint.ALPN_HTTP_1_FIRST : ListenEndpoint.ALPN);
+        Supplier<SslContext> context = () -> security.clients().orElseThrow().clientPort(gate.alpn());
         // Loads the native library now, and not on an event loop.
         if (tls) security.clients().orElseThrow().clientPort();
         try {
-            return binder.bind(new ListenEndpoint(address(url), plaintext, tls ? context : null, statusOnly));
+            return binder.bind(new ListenEndpoint(address(url), plaintext, tls ? context : null, gate));
         } catch (IOException e) {
             var address = url.unix() ? "unix " + url.host() : "tcp " + url.host() + ":" + url.port();
             throw new StartupException("listen " + address + ": " + e.getMessage(), e);

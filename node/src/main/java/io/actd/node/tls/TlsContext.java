@@ -318,7 +318,7 @@ public final class TlsContext {
         return clientPort(ListenEndpoint.ALPN);
     }
 
-    /** Like {@link #clientPort()}, with one of the protocol lists in {@link ListenEndpoint}. */
+    /** Like {@link #clientPort()}, with other protocols than {@link ListenEndpoint#ALPN}. */
     public SslContext clientPort(ApplicationProtocolConfig alpn) {
         return current().clientPorts().apply(alpn);
     }

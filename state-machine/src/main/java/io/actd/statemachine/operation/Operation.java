@@ -136,7 +136,9 @@ public interface Operation {
         VOTERS,
         /** Voters, and learners on which the operator has enabled linearizable reads. */
         READERS,
-        ALL
+        ALL,
+        /** All members, even one that has started without a quorum and serves nothing else. Its state may be out of date. */
+        ALL_WITHOUT_QUORUM
     }
 
     /** How long a request occupies a thread, apart from sending a large response. */

@@ -1,0 +1,174 @@
+package io.actd.grpc.transport;
+
+import static io.netty.handler.codec.http2.Http2Error.ENHANCE_YOUR_CALM;
+import static io.netty.handler.codec.http2.Http2Error.INTERNAL_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.NO_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
+
+import io.actd.grpc.rpc.FrameValidator;
+import io.actd.grpc.rpc.GrpcResponses;
+import io.actd.requests.Limit;
+import io.actd.requests.RpcException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
+import io.netty.util.AsciiString;
+import java.util.List;
+import java.util.Locale;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import scala.Tuple2;
+
+/** The request and the response on one stream of an HTTP/2 connection. */
+final class Http2Exchange extends Exchange {
+    /** The response headers of a gRPC call that has not failed immediately. */
+    private static final Http2Headers GRPC_HEADERS = ReadOnlyHttp2Headers.serverHeaders(
+            false,
+            HttpResponseStatus.OK.codeAsText(),
+            HttpHeaderNames.CONTENT_TYPE,
+            AsciiString.cached("application/grpc"));
+
+    /** How far a client may send ahead of the handler's reading, beyond the initial window. */
+    private static final int STREAM_WINDOW_BYTES = 192 << 10;
+
+    private final Http2Handler handler;
+    private final ChannelHandlerContext context;
+    private final Http2Stream stream;
+
+    Http2Exchange(
+            ClientConnection connection, Http2Handler handler, ChannelHandlerContext context, Http2Stream stream) {
+        super(connection);
+        this.handler = handler;
+        this.context = context;
+        this.stream = stream;
+    }
+
+    /** False if the stream was reset. */
+    boolean open(Http2Headers headers) {
+        if (handler.hasTooManyStreams()) {
+            connection.reportExceeded(Limit.CALLS);
+            reset(REFUSED_STREAM);
+        } else if (headers instanceof Http2Handler.InvalidHeaders invalid && invalid.tooLarge) {
+            reject(RequestHead.tooLarge());
+        } else if (headers.method() == null
+                || headers.scheme() == null
+                || headers.path() == null
+                || headers.status() != null) {
+            connection.reportExceeded(Limit.METADATA);
+            reset(PROTOCOL_ERROR);
+        } else if (!open(new RequestHead(
+                headers.method().toString(), headers.path().toString(), headers.authority(), headers))) {
+            reset(REFUSED_STREAM);
+        }
+        return !isClosed();
+    }
+
+    void receive(ByteBuf data, boolean last) {
+        boolean first = isNew() && body.receivedBytes() < FrameValidator.PREFIX_BYTES;
+        if (!body.add(data, last)) {
+            connection.reportExceeded(Limit.MEMORY);
+            if (isNew()) fail(RpcException.noMemory());
+            else reset(ENHANCE_YOUR_CALM);
+        } else if (last || body.isTooLong()) {
+            dispatch();
+        } else if (first) {
+            handler.dispatchAfterRead(this);
+        }
+    }
+
+    @Override
+    HttpRequest template() {
+        return handler.template;
+    }
+
+    @Override
+    void addUnhandled(int change) {
+        handler.addUnhandled(change);
+    }
+
+    @Override
+    void addWaitingBodies(int change) {
+        handler.addWaitingBodies(context, change);
+    }
+
+    /** A surplus of at least the initial window makes Netty send the update now, and keeps the stream open if that window shrinks. */
+    @Override
+    void allow(int bytes) {
+        try {
+            handler.decoder()
+                    .flowController()
+                    .incrementWindowSize(
+                            stream, bytes + Math.max(STREAM_WINDOW_BYTES, connection.port.settings.initialWindowBytes));
+            connection.flushSoon();
+        } catch (Http2Exception e) {
+            handler.onError(context, true, e);
+        }
+    }
+
+    @Override
+    ChannelFuture writeHeaders(HttpResponse response, boolean last) {
+        if (!last
+                && response.entity().getContentType() == GrpcResponses.GRPC
+                && !response.getHeaders().iterator().hasNext())
+            return handler.encoder().writeHeaders(context, stream.id(), GRPC_HEADERS, 0, false, context.newPromise());
+        var headers = new DefaultHttp2Headers(false)
+                .status(Integer.toString(response.status().intValue()));
+        forEachHeader(response, (name, value) -> headers.add(name.toLowerCase(Locale.ROOT), value));
+        return handler.encoder().writeHeaders(context, stream.id(), headers, 0, last, context.newPromise());
+    }
+
+    @Override
+    ChannelFuture writeData(ByteBuf bytes, long remainingBytes) {
+        handler.pings.acknowledge(context);
+        return handler.encoder().writeData(context, stream.id(), bytes, 0, false, context.newPromise());
+    }
+
+    @Override
+    ChannelFuture writeEnd(List<Tuple2<String, String>> trailers) {
+        if (trailers.isEmpty())
+            return handler.encoder()
+                    .writeData(context, stream.id(), Unpooled.EMPTY_BUFFER, 0, true, context.newPromise());
+        var headers = new DefaultHttp2Headers(false, 2);
+        for (var trailer : trailers) headers.add(trailer._1(), truncated(trailer._2()));
+        return handler.encoder().writeHeaders(context, stream.id(), headers, 0, true, context.newPromise());
+    }
+
+    @Override
+    void onConsumed(int bytes) {
+        if (isClosed() || body.isComplete()) return;
+        try {
+            if (handler.decoder().flowController().consumeBytes(stream, bytes)) connection.flushSoon();
+        } catch (Http2Exception e) {
+            handler.onError(context, true, e);
+        }
+    }
+
+    /** Netty closes a stream that both sides have ended. NO_ERROR asks the client to stop sending (RFC 9113 §8.1). */
+    @Override
+    void closeIfDone() {
+        if (sender.isComplete() && body.isDiscarding() && !body.isComplete()) reset(NO_ERROR);
+    }
+
+    /** INTERNAL_ERROR leaves open whether the request was executed. */
+    @Override
+    void reset() {
+        reset(INTERNAL_ERROR);
+    }
+
+    void reset(Http2Error error) {
+        if (isClosed()) return;
+        close();
+        handler.resetStream(context, stream.id(), error.code(), context.newPromise());
+        connection.flushSoon();
+    }
+}
