@@ -67,6 +67,11 @@ public record Url(String scheme, String host, String port, String text) {
         return byName;
     }
 
+    /** Returns the URLs as they were given. */
+    public static List<String> texts(List<Url> urls) {
+        return urls.stream().map(Url::text).toList();
+    }
+
     /** Returns whether the scheme is {@code https} or {@code unixs}. */
     public boolean secure() {
         return scheme.endsWith("s");

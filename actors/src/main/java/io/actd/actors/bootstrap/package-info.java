@@ -1,5 +1,5 @@
 /**
- * The start protocol, with which a process becomes a member and finds its peers (ADR 8).
+ * The start protocol, with which a process becomes a member and finds its peers (ADR 8, ADR 22).
  *
  * <p>{@link io.actd.actors.bootstrap.StartProtocol} is a state machine without I/O. {@link io.actd.actors.bootstrap.StartDriver} feeds
  * it events and executes its effects, in a real process and in the simulation alike.

@@ -1,6 +1,5 @@
 package io.actd.extensions.managed;
 
-import com.google.common.collect.Lists;
 import io.actd.extensions.AutoJoin;
 import io.actd.extensions.Flags;
 import io.actd.extensions.Url;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** Reads the flags of managed membership. An invalid value causes an {@link IllegalArgumentException} with a message for the operator. */
 final class ManagedFlags {
@@ -43,7 +41,7 @@ final class ManagedFlags {
         var process = ProcessFlags.newBuilder()
                 .setToken(flags.text("initial-cluster-token"))
                 .setName(flags.text("name"))
-                .addAllPeerUrls(Lists.transform(flags.urls("initial-advertise-peer-urls"), Url::text))
+                .addAllPeerUrls(Url.texts(flags.urls("initial-advertise-peer-urls")))
                 .addAllInitialMembers(initialMembers(flags))
                 .setVoters(settings.getVoters())
                 .setLeaderZone(settings.getLeaderZone())
@@ -136,7 +134,7 @@ final class ManagedFlags {
         var remote = urls.stream()
                 .filter(url -> !url.unix() && !url.host().matches("localhost|127\\..*|::1"))
                 .toList();
-        return (remote.isEmpty() ? urls : remote).stream().map(Url::text).collect(Collectors.joining(","));
+        return String.join(",", Url.texts(remote.isEmpty() ? urls : remote));
     }
 
     private static InetAddress localHost(String flag) {

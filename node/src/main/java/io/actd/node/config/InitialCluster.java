@@ -57,14 +57,14 @@ public final class InitialCluster {
 
     private void checkAdvertised(List<Url> own) throws ConfigException {
         var advertised = config.urls().advertisedPeers();
-        if (new HashSet<>(MemberIdentity.texts(own)).equals(new HashSet<>(MemberIdentity.texts(advertised)))) return;
+        if (new HashSet<>(Url.texts(own)).equals(new HashSet<>(Url.texts(advertised)))) return;
         try {
             var inCluster = Hosts.resolve(own);
             var advertisedAddresses = Hosts.resolve(advertised);
             if (inCluster.equals(advertisedAddresses)) return;
             var missing = new HashSet<>(inCluster);
             missing.removeAll(advertisedAddresses);
-            var advertisedText = String.join(",", MemberIdentity.texts(advertised));
+            var advertisedText = String.join(",", Url.texts(advertised));
             var ownText = own.stream().map(u -> config.name() + "=" + u).collect(Collectors.joining(","));
             throw new ConfigException(
                     missing.isEmpty()
@@ -88,14 +88,14 @@ public final class InitialCluster {
         var flags = new InitialCluster(config);
         if (flags.urlsByName.size() < 2 || config.bootstrap().forceNew()) return;
         var own = flags.urlsByName.getOrDefault(config.name(), config.urls().advertisedPeers());
-        boolean same = isSameAddresses(restored.ownUrls(), MemberIdentity.texts(own))
+        boolean same = isSameAddresses(restored.ownUrls(), Url.texts(own))
                 && flags.urlsByName.values().stream().allMatch(given -> restored.peerUrls().values().stream()
-                        .anyMatch(urls -> isSameAddresses(urls, MemberIdentity.texts(given))));
+                        .anyMatch(urls -> isSameAddresses(urls, Url.texts(given))));
         if (same) return;
         throw new ConfigException(config.dataDir() + " was restored as member " + restored.self() + " of the cluster "
                 + restored.initialCluster() + ", but the flags start member " + config.name() + " of " + flags
                 + ". Restore again into an empty directory with --name=" + config.name() + " --initial-cluster=" + flags
-                + " --initial-advertise-peer-urls=" + String.join(",", MemberIdentity.texts(own))
+                + " --initial-advertise-peer-urls=" + String.join(",", Url.texts(own))
                 + " --initial-cluster-token=" + config.bootstrap().token());
     }
 
@@ -121,7 +121,7 @@ public final class InitialCluster {
         return new StartFlags(
                 config.name(),
                 bootstrap.token(),
-                MemberIdentity.texts(config.urls().advertisedPeers()),
+                Url.texts(config.urls().advertisedPeers()),
                 config.member().electionTimeout(),
                 bootstrap.replaceLostDisks(),
                 bootstrap.forceNew(),
@@ -130,7 +130,7 @@ public final class InitialCluster {
 
     private List<Member> initialMembers() {
         return urlsByName.entrySet().stream()
-                .map(member -> initialMember(member.getKey(), MemberIdentity.texts(member.getValue())))
+                .map(member -> initialMember(member.getKey(), Url.texts(member.getValue())))
                 .sorted((a, b) -> Long.compareUnsigned(a.getID(), b.getID()))
                 .toList();
     }

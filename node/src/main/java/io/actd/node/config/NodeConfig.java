@@ -1,5 +1,6 @@
 package io.actd.node.config;
 
+import io.actd.actors.bootstrap.StartProtocol;
 import io.actd.actors.member.MemberConfig;
 import io.actd.extensions.AutoJoin;
 import io.actd.extensions.Extension;
@@ -14,6 +15,7 @@ import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.UsageException;
 import io.actd.node.tls.TlsSettings;
 import io.actd.persistence.backend.StorageEngine;
+import io.actd.protocol.api.Member;
 import io.actd.statemachine.operation.RequestLimits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +27,7 @@ import java.util.Set;
 /**
  * The configuration of a member, built from flags that {@link ConfigValidator} has accepted.
  *
- * @param member the settings of Raft and the store, without the {@link MemberIdentity}, which is determined at startup
+ * @param member the settings of Raft and the store, without the IDs, which {@link #restarted} or {@link #accepted} adds
  * @param flags the values that the extensions read
  * @param backend the storage engine; if empty, the engine that created the store, or the best available one for a new store
  */
@@ -123,6 +125,26 @@ public record NodeConfig(
                 Optional.empty(),
                 bootstrap.autoJoin());
         return new NodeConfig(name, urls, updated, member, backend, api, security, observability, gates, flags);
+    }
+
+    /** Returns the settings of a member with a WAL. It takes its IDs from there, and ignores the initial-* flags (spec OP-32, OP-37). */
+    public MemberConfig restarted(long memberId, long clusterId) {
+        var start = bootstrap.forceNew() ? MemberConfig.Start.FORCE_NEW_CLUSTER : MemberConfig.Start.BOOTSTRAP;
+        return member.withIdentity(self(memberId), clusterId, start, List.of());
+    }
+
+    /** Returns the settings of a member that has just bootstrapped or joined a cluster. */
+    public MemberConfig accepted(StartProtocol.StartMember as) {
+        return member.withIdentity(self(as.memberId()), as.clusterId(), as.start(), as.members());
+    }
+
+    private Member self(long memberId) {
+        return Member.newBuilder()
+                .setID(memberId)
+                .setName(name)
+                .addAllPeerURLs(Url.texts(urls.advertisedPeers()))
+                .addAllClientURLs(Url.texts(urls.advertisedClients()))
+                .build();
     }
 
     /** Returns the directory that contains {@code member/}. */

@@ -2,12 +2,10 @@ package io.actd.node.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerConfig;
 import io.actd.extensions.Url;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.ApiExtensions;
-import io.actd.node.config.MemberIdentity;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
 import java.util.Comparator;
@@ -49,11 +47,6 @@ final class ComponentSettings {
                 .filter(url -> !url.host().matches("[0.:]*"))
                 .sorted(Comparator.comparing(url -> url.host().matches("localhost|127\\..*|::1")));
         return Stream.concat(advertised, listened).map(Url::text).toList();
-    }
-
-    static MemberConfig member(NodeConfig config, MemberIdentity identity) {
-        return config.member()
-                .withIdentity(identity.self(), identity.clusterId(), identity.start(), identity.members());
     }
 
     static ApiConfig api(NodeConfig config, Security security, ApiExtensions extensions) {

@@ -15,9 +15,9 @@ import io.actd.actors.peer.PekkoCluster;
 import io.actd.actors.peer.TcpNetwork;
 import io.actd.extensions.MemberSetup;
 import io.actd.extensions.OpenedMember;
+import io.actd.extensions.Url;
 import io.actd.grpc.ApiServer;
 import io.actd.node.config.InitialCluster;
-import io.actd.node.config.MemberIdentity;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.node.tls.PeerTls;
@@ -170,7 +170,7 @@ public final class Node {
             case StartMode.Rejoin(var formerPeerUrls) -> start.rejoin(formerPeerUrls);
         }
         try {
-            network.listen(StartupLog.texts(config.urls().peers()), start::onRequest);
+            network.listen(Url.texts(config.urls().peers()), start::onRequest);
         } catch (IOException e) {
             throw new StartupException(String.valueOf(e.getMessage()), e);
         }
@@ -239,11 +239,11 @@ public final class Node {
             beginStartProtocol(mode);
             listeners.openMetrics(start::notReadyReason);
             listeners.openManagement(cluster);
-            var identity = mode instanceof StartMode.Restart(var wal)
-                    ? MemberIdentity.forRestart(config, wal.memberId(), wal.clusterId())
-                    : MemberIdentity.of(config, await(startHost.accepted));
-            StartupLog.write(config, identity, mode instanceof StartMode.Restart);
-            run(identity, mode instanceof StartMode.Restart);
+            var memberConfig = mode instanceof StartMode.Restart(var wal)
+                    ? config.restarted(wal.memberId(), wal.clusterId())
+                    : config.accepted(await(startHost.accepted));
+            StartupLog.write(config, memberConfig, mode instanceof StartMode.Restart);
+            run(memberConfig, mode instanceof StartMode.Restart);
             // The new start reads the marker, and either rejoins the existing cluster or fails with advice for the
             // operator.
             startHost.superseded.thenRun(() -> restart(relaunch));
@@ -270,10 +270,9 @@ public final class Node {
         }
     }
 
-    private void run(MemberIdentity identity, boolean restart) throws StartupException {
+    private void run(MemberConfig memberConfig, boolean restart) throws StartupException {
         // Registered before the member starts, so that its exit reason is reported before the actor system terminates.
         ready.thenAccept(member -> member.whenExited().thenAccept(exit -> onMemberExit(exit, member.failure())));
-        var memberConfig = ComponentSettings.member(config, identity);
         system.tell(new Guardian.Start(memberConfig));
         await(CompletableFuture.anyOf(opened, ready));
         var openedMember = opened.join();
@@ -385,10 +384,8 @@ public final class Node {
         log.atInfo()
                 .addKeyValue("name", config.name())
                 .addKeyValue("data-dir", config.dataDir())
-                .addKeyValue(
-                        "advertise-peer-urls", StartupLog.texts(config.urls().advertisedPeers()))
-                .addKeyValue(
-                        "advertise-client-urls", StartupLog.texts(config.urls().advertisedClients()))
+                .addKeyValue("advertise-peer-urls", Url.texts(config.urls().advertisedPeers()))
+                .addKeyValue("advertise-client-urls", Url.texts(config.urls().advertisedClients()))
                 .log("closing etcd server");
         var phases = CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason());
         // The result of the last phase never completes if the dispatcher that would complete it has already stopped.

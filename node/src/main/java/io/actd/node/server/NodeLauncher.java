@@ -34,14 +34,14 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         var existing = supersededMarker(config);
         if (existing.isPresent()) {
             var joining = rejoinConfig(config, new SystemDisk(), existing.get());
-            if (config.bootstrap().autoJoin().isEmpty()) return attempt(joining, true, List.of());
+            if (config.bootstrap().autoJoin().isEmpty()) return attempt(joining, new StartMode.Rejoin(List.of()));
             var urls = existing.get().peerUrls().values().stream()
                     .flatMap(List::stream)
                     .toList();
             return rejoin(config, new RejoinException("its cluster was a duplicate", urls));
         }
         try {
-            return attempt(config, false, List.of());
+            return attempt(config, new StartMode.First());
         } catch (StartupException e) {
             if (supersededMarker(config).isPresent()) return launch(config);
             if (e.getCause() instanceof RejoinException cause) return rejoin(config, cause);
@@ -58,7 +58,7 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
                     .log("this member's disk has lost data; rejoining the cluster with an empty disk");
             return config.bootstrap().autoJoin().isPresent()
                     ? rejoin(config, new RejoinException("its disk has lost data", List.of()))
-                    : attempt(config, true, List.of());
+                    : attempt(config, new StartMode.Rejoin(List.of()));
         }
     }
 
@@ -70,7 +70,7 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         if (existing.isPresent()) rejoinConfig(config, new SystemDisk(), existing.get());
         log.atWarn().addKeyValue("reason", cause.getMessage()).log("rejoining the cluster under a new member ID");
         try {
-            return attempt(config, true, cause.knownUrls());
+            return attempt(config, new StartMode.Rejoin(cause.knownUrls()));
         } catch (StartupException e) {
             if (e.getCause() instanceof RejoinException again) return rejoin(config, again);
             if (e.isRemoval()) host.onExit(NodeExit.REMOVED, String.valueOf(e.getMessage()));
@@ -78,11 +78,11 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         }
     }
 
-    /** Starts a node, or releases everything and throws. With {@code rejoin}, ignores the data on disk. */
-    private Node attempt(NodeConfig config, boolean rejoin, List<String> knownUrls) throws StartupException {
+    /** Starts a node, or releases everything and throws. If the wanted mode is a first start and there is a WAL, it restarts instead. */
+    private Node attempt(NodeConfig config, StartMode wanted) throws StartupException {
         var shutdownThread = new ShutdownThread();
         try {
-            return attempt(config, rejoin, knownUrls, shutdownThread);
+            return attempt(config, wanted, shutdownThread);
         } catch (ConfigException | DiscoveryException | TlsException e) {
             shutdownThread.close().join();
             throw new StartupException(String.valueOf(e.getMessage()), e);
@@ -92,21 +92,21 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         }
     }
 
-    private Node attempt(NodeConfig given, boolean rejoin, List<String> knownUrls, ShutdownThread shutdownThread)
+    private Node attempt(NodeConfig given, StartMode wanted, ShutdownThread shutdownThread)
             throws StartupException, ConfigException, DiscoveryException, TlsException {
         checkPorts(given.urls());
         DataDir.prepare(given.dataDir());
         DataDir.claim(given.dataDir(), shutdownThread);
         new EtcdDataDirConverter(given, conversionEnvironment()).convertIfNeeded();
-        Optional<WalMetadata> wal =
-                rejoin ? Optional.empty() : DataDir.readWalMetadata(new SystemDisk(), given.walDir());
+        Optional<WalMetadata> wal = wanted instanceof StartMode.Rejoin
+                ? Optional.empty()
+                : DataDir.readWalMetadata(new SystemDisk(), given.walDir());
         if (wal.isPresent()) DataDir.checkRestored(new SystemDisk(), given);
         var config = wal.isPresent() ? given : withDiscoveredMembers(given);
         var security = Security.open(config);
         // A member that has a WAL ignores the bootstrap flags (spec OP-32).
         if (wal.isEmpty() && config.bootstrap().autoJoin().isEmpty()) InitialCluster.check(config);
-        var mode = wal.<StartMode>map(StartMode.Restart::new)
-                .orElse(rejoin ? new StartMode.Rejoin(knownUrls) : new StartMode.First());
+        var mode = wal.<StartMode>map(StartMode.Restart::new).orElse(wanted);
         var node = new Node(config, security, failpoints, host, shutdownThread);
         node.startUp(mode, () -> launch(given), cause -> () -> rejoin(given, cause));
         return node;
@@ -173,12 +173,10 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
     }
 
     private static void checkPorts(NodeConfig.Urls places) throws StartupException {
-        log.atInfo()
-                .addKeyValue("listen-peer-urls", StartupLog.texts(places.peers()))
-                .log("configuring peer listeners");
+        log.atInfo().addKeyValue("listen-peer-urls", Url.texts(places.peers())).log("configuring peer listeners");
         PortCheck.check(places.peers());
         log.atInfo()
-                .addKeyValue("listen-client-urls", StartupLog.texts(places.clients()))
+                .addKeyValue("listen-client-urls", Url.texts(places.clients()))
                 .log("configuring client listeners");
         PortCheck.check(places.clients());
         PortCheck.check(places.http());

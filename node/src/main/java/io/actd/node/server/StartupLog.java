@@ -1,7 +1,7 @@
 package io.actd.node.server;
 
+import io.actd.actors.member.MemberConfig;
 import io.actd.extensions.Url;
-import io.actd.node.config.MemberIdentity;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
 import io.actd.persistence.identity.MemberIds;
@@ -15,10 +15,10 @@ final class StartupLog {
 
     private StartupLog() {}
 
-    static void write(NodeConfig config, MemberIdentity identity, boolean restart) {
-        var self = identity.self();
+    static void write(NodeConfig config, MemberConfig started, boolean restart) {
+        var self = started.self();
         var id = MemberIds.hex(self.getID());
-        var cluster = MemberIds.hex(identity.clusterId());
+        var cluster = MemberIds.hex(started.clusterId());
         log.atInfo()
                 .addKeyValue("etcd-version", Version.ETCD)
                 .addKeyValue("actd-version", Version.ACTD)
@@ -34,12 +34,13 @@ final class StartupLog {
                 .addKeyValue("snapshot-catchup-entries", config.member().catchupEntries())
                 .addKeyValue("quota-backend-bytes", config.member().quotaBytes())
                 .addKeyValue("disk-reserve-bytes", config.member().diskReserveBytes())
-                .addKeyValue("initial-advertise-peer-urls", texts(config.urls().advertisedPeers()))
-                .addKeyValue("listen-peer-urls", texts(config.urls().peers()))
-                .addKeyValue("advertise-client-urls", texts(config.urls().advertisedClients()))
-                .addKeyValue("listen-client-urls", texts(config.urls().clients()))
-                .addKeyValue("listen-metrics-urls", texts(config.urls().metrics()))
-                .addKeyValue("listen-management-urls", texts(config.urls().management()))
+                .addKeyValue(
+                        "initial-advertise-peer-urls", Url.texts(config.urls().advertisedPeers()))
+                .addKeyValue("listen-peer-urls", Url.texts(config.urls().peers()))
+                .addKeyValue("advertise-client-urls", Url.texts(config.urls().advertisedClients()))
+                .addKeyValue("listen-client-urls", Url.texts(config.urls().clients()))
+                .addKeyValue("listen-metrics-urls", Url.texts(config.urls().metrics()))
+                .addKeyValue("listen-management-urls", Url.texts(config.urls().management()))
                 .log("starting an etcd server");
         log.atInfo()
                 .addKeyValue("local-member-id", id)
@@ -52,7 +53,7 @@ final class StartupLog {
                 .addKeyValue("cluster-version", "to_be_decided")
                 .log("starting etcd server");
         if (restart) return;
-        for (var member : identity.members()) {
+        for (var member : started.initialMembers()) {
             log.atInfo()
                     .addKeyValue("cluster-id", cluster)
                     .addKeyValue("local-member-id", id)
@@ -60,9 +61,5 @@ final class StartupLog {
                     .addKeyValue("added-peer-peer-urls", List.copyOf(member.getPeerURLsList()))
                     .log("added member");
         }
-    }
-
-    static List<String> texts(List<Url> urls) {
-        return urls.stream().map(Url::text).toList();
     }
 }

@@ -155,9 +155,7 @@ class ConfigValidatorTest {
         var self = Iterables.getOnlyElement(InitialClusterTest.initialMembers(config));
         assertEquals("8e9e05c52164694d", MemberIds.hex(self.getID()));
         assertEquals("default", self.getName());
-        assertEquals(
-                List.of("http://localhost:2379"),
-                MemberIdentity.texts(config.urls().advertisedClients()));
+        assertEquals(List.of("http://localhost:2379"), Url.texts(config.urls().advertisedClients()));
     }
 
     @ParameterizedTest

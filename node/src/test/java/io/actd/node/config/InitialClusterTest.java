@@ -108,11 +108,11 @@ class InitialClusterTest {
     @Test
     void forceNewClusterFlag_selectsStartMode() throws Exception { // spec OP-52
         var config = NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of("--force-new-cluster")));
-        assertEquals(
-                Start.FORCE_NEW_CLUSTER, MemberIdentity.forRestart(config, 1, 2).start());
+        assertEquals(Start.FORCE_NEW_CLUSTER, config.restarted(1, 2).start());
         assertEquals(
                 Start.BOOTSTRAP,
-                MemberIdentity.forRestart(NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of())), 1, 2)
+                NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of()))
+                        .restarted(1, 2)
                         .start());
     }
 }

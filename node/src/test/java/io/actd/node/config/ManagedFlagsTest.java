@@ -3,7 +3,11 @@ package io.actd.node.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +50,21 @@ class ManagedFlagsTest {
                 .urls();
         assertEquals(
                 "[http://10.0.0.1:1] [http://10.0.0.1:2]", urls.advertisedPeers() + " " + urls.advertisedClients());
+    }
+
+    @Test
+    void noName_takesTheHostNameButKeepsTheDefaultDataDirectory() {
+        String host;
+        try {
+            host = InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            host = abort("the name of this host does not resolve");
+        }
+
+        var config = parse("name=");
+
+        assertEquals(host.replaceFirst("\\..*", ""), config.name());
+        assertEquals(Path.of("default.etcd"), config.dataDir());
     }
 
     @Test
