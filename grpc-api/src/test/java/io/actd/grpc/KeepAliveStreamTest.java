@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.protocol.Feature;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
@@ -29,7 +28,6 @@ class KeepAliveStreamTest {
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
         server = TestServer.start(dir, TestApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 0, FaultInjectingMember::new);
-        TestServer.await("the version", () -> server.member().state().members().allows(Feature.BATCHED_FORWARDING));
         ((FaultInjectingMember) server.member()).heldKeepAlives = held;
         memory = server.member().memory().of(MemoryBudgets.Budget.RENEWALS);
         new TestCalls(server).grant(600, 7);

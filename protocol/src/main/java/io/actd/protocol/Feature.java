@@ -1,5 +1,7 @@
 package io.actd.protocol;
 
+import io.actd.protocol.api.InternalRaftRequest;
+
 /**
  * Behavior that a cluster enables only when all members support it: a new kind of replicated command, a changed effect
  * of an existing one, or a new peer message. This keeps the cluster working during a rolling upgrade.
@@ -13,25 +15,11 @@ public enum Feature {
     /** What etcd has too, which every member supports. */
     ETCD(0, ""),
     /**
-     * Everything that actd adds to etcd's commands: times, request IDs, prefix quotas, undo, and puts with a TTL or a
-     * sequential key. Entries carry the minimum TTL and the learner limit, a lease records its grant, and an added member
-     * is bound to its first disk. Earlier entries, including those of a WAL that etcd wrote, are applied as etcd does.
-     * No release has the levels 1 to 6.
+     * Everything that actd 0.2.0 adds to etcd. Entries carry times, the minimum TTL and the learner limit, a lease records its
+     * grant, and an added member is bound to its first disk. Earlier entries, including those of a WAL that etcd wrote, are
+     * applied as etcd does. No release has the levels 1 to 12, and this build refuses a store that has one of them.
      */
-    EXTENSIONS(7, "0.1.0"),
-    /** The results of writes are kept for longer, so that request IDs are accepted after a clock was set back. */
-    CLOCK_CORRECTIONS(8, "0.2.0"),
-    /** Requests that are forwarded to the leader, and their responses, travel in batches. */
-    BATCHED_FORWARDING(9, "0.2.0"),
-    /** Quotas of roles, and limits on the history, leases and request IDs of tenants. The entry that grants a lease identifies its client. */
-    TENANT_QUOTAS(10, "0.2.0"),
-    /** Stores keep large values in blob files. */
-    BLOB_FILES(11, "0.2.0"),
-    /** The leader can manage the membership, and demote voters. */
-    MANAGED_MEMBERSHIP(12, "0.2.0"),
-
-    /** Members ask each other for their recent metrics and events, and forward leadership transfers. */
-    MEMBER_REPORTS(13, "0.2.0");
+    EXTENSIONS(13, "0.2.0");
 
     private final int level;
     private final String since;
@@ -46,9 +34,50 @@ public enum Feature {
         return level;
     }
 
-    /** The first release that has this feature, e.g. {@code 0.1.0}. */
+    /** The first release that has this feature, e.g. {@code 0.2.0}. */
     public String since() {
         return since;
+    }
+
+    /**
+     * Returns the feature that introduced a command. A member does not propose the command until the cluster allows that feature,
+     * because an older member would stop at its entry. A new command must therefore name a feature that no release has yet.
+     */
+    public static Feature of(InternalRaftRequest.CommandCase command) {
+        return switch (command) {
+            case RANGE,
+                    PUT,
+                    DELETE_RANGE,
+                    TXN,
+                    COMPACTION,
+                    LEASE_GRANT,
+                    LEASE_REVOKE,
+                    LEASE_CHECKPOINT,
+                    ALARM,
+                    AUTH_ENABLE,
+                    AUTH_DISABLE,
+                    AUTHENTICATE,
+                    AUTH_STATUS,
+                    AUTH_USER_ADD,
+                    AUTH_USER_DELETE,
+                    AUTH_USER_GET,
+                    AUTH_USER_CHANGE_PASSWORD,
+                    AUTH_USER_GRANT_ROLE,
+                    AUTH_USER_REVOKE_ROLE,
+                    AUTH_USER_LIST,
+                    AUTH_ROLE_LIST,
+                    AUTH_ROLE_ADD,
+                    AUTH_ROLE_DELETE,
+                    AUTH_ROLE_GET,
+                    AUTH_ROLE_GRANT_PERMISSION,
+                    AUTH_ROLE_REVOKE_PERMISSION,
+                    CLUSTER_VERSION_SET,
+                    CLUSTER_MEMBER_ATTR_SET,
+                    DOWNGRADE_INFO_SET,
+                    DOWNGRADE_VERSION_TEST,
+                    COMMAND_NOT_SET -> ETCD;
+            case QUOTA_SET, UNDO, MEMBERSHIP_SET, MEMBER_DRAIN, MANAGED_UPDATE -> EXTENSIONS;
+        };
     }
 
     /** The newest feature of this build. */

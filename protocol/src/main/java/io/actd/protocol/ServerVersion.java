@@ -60,6 +60,11 @@ public record ServerVersion(int major, int minor, int level, String release) imp
         return level >= feature.level();
     }
 
+    /** Returns whether this is the version of a build before actd 0.2.0, whose entries this build would apply differently. */
+    public boolean isObsolete() {
+        return level > 0 && !has(Feature.EXTENSIONS);
+    }
+
     @Override
     public int compareTo(ServerVersion other) {
         return ORDER.compare(this, other);
@@ -71,7 +76,7 @@ public record ServerVersion(int major, int minor, int level, String release) imp
     }
 
     /**
-     * The version as sent to peers and stored, e.g. {@code 3.7.0+7.actd-0.1.0}. etcd's tools read it as a plain etcd
+     * The version as sent to peers and stored, e.g. {@code 3.7.0+13.actd-0.2.0}. etcd's tools read it as a plain etcd
      * version.
      */
     @Override

@@ -129,7 +129,7 @@ final class Proposer {
                     .setUnixMillis(member.state().proposalMillis());
             command.encode(built);
             if ((built.hasLeaseGrant() || built.hasPutOptions())
-                    && member.state().members().allows(Feature.TENANT_QUOTAS))
+                    && member.state().members().allows(Feature.EXTENSIONS))
                 built.setClientHash(call.client().toString().hashCode());
             member.state().prepare(built, asSent, call.requestId());
             this.entry = built.build();

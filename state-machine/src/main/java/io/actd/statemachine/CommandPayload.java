@@ -2,6 +2,7 @@ package io.actd.statemachine;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
+import io.actd.protocol.Feature;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
@@ -32,11 +33,13 @@ public final class CommandPayload implements Payload {
 
     private final byte[] bytes;
     private final long requestId;
+    private final Feature feature;
     private @Nullable InternalRaftRequest request;
 
     private CommandPayload(byte[] bytes, InternalRaftRequest request) {
         this.bytes = bytes;
         this.requestId = request.hasHeader() ? request.getHeader().getID() : request.getID();
+        this.feature = Feature.of(request.getCommandCase());
         this.request = bytes.length < LARGE_BYTES ? request : null;
     }
 
@@ -137,6 +140,11 @@ public final class CommandPayload implements Payload {
     /** Returns the id in the header, or in the legacy field if there is no header. */
     public long requestId() {
         return requestId;
+    }
+
+    /** Returns what the cluster must allow before the command may be proposed. */
+    public Feature feature() {
+        return feature;
     }
 
     /** Estimates the heap that the command uses until it is applied, in bytes. */

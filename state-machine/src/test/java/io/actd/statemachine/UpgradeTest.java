@@ -12,6 +12,7 @@ import com.google.protobuf.UnknownFieldSet;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.membership.ClusterVersionSetRequest;
 import io.actd.protocol.wal.ConfChange;
@@ -21,7 +22,6 @@ import io.actd.statemachine.cluster.ConfChanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -104,11 +104,27 @@ class UpgradeTest {
     }
 
     @Test
-    void clusterVersionOfTheFirstRelease_allowsOnlyItsFeatures() {
-        var first = ServerVersion.parse("3.7.0+7.actd-0.1.0");
+    void clusterVersionBeforeTheFirstRelease_stopsTheMember() {
+        var machine = machine(2, 1, ServerVersion.CURRENT);
+        var failure = assertThrows(IllegalStateException.class, () -> raise(machine, "3.7.0+7.actd-0.1.0"));
         assertEquals(
-                List.of(Feature.ETCD, Feature.EXTENSIONS),
-                Stream.of(Feature.values()).filter(first::has).toList());
+                "the cluster version 3.7.0+7.actd-0.1.0 is older than this release supports; upgrade all members to actd 0.2.0 first",
+                failure.getMessage());
+    }
+
+    /** If this fails, a member of that release would stop at an entry which the cluster allows. Add a feature for the new command or field. */
+    @Test
+    void featuresOfTheLastRelease_coverOnlyTheFieldsThatItKnows() {
+        var released = ServerVersion.parse("3.7.0+13.actd-0.2.0");
+        var allowed = InternalRaftRequest.getDescriptor().getFields().stream()
+                .filter(field -> field.getContainingOneof() == null
+                        || released.has(Feature.of(InternalRaftRequest.CommandCase.forNumber(field.getNumber()))))
+                .map(field -> field.getNumber())
+                .sorted();
+        assertEquals(
+                "[1, 3, 4, 5, 6, 7, 8, 9, 10, 11, 100, 200, 201, 202, 203, 204, 205, 206, 207, 208, 209, 210, 1000, 1011, 1012, 1013, "
+                        + "1100, 1101, 1102, 1103, 1104, 1105, 1106, 1107, 1200, 1201, 1202, 1203, 1204, 1300, 1301, 1302, 9900]",
+                allowed.toList().toString());
     }
 
     @Test
@@ -138,11 +154,11 @@ class UpgradeTest {
 
     @Test
     void newerClusterVersion_errorNamesTheRequiredRelease() { // spec OP-53
-        var machine = machine(2, 1, new ServerVersion(3, 7, 2, "0.2.0"));
-        var failure = assertThrows(IllegalStateException.class, () -> raise(machine, "3.7.0+3.actd-0.3.0"));
+        var machine = machine(2, 1, new ServerVersion(3, 7, 13, "0.2.0"));
+        var failure = assertThrows(IllegalStateException.class, () -> raise(machine, "3.7.0+14.actd-0.3.0"));
         assertEquals(
                 "invalid downgrade; server version is lower than determined cluster version: "
-                        + "3.7.0+2.actd-0.2.0 < 3.7.0+3.actd-0.3.0; "
+                        + "3.7.0+13.actd-0.2.0 < 3.7.0+14.actd-0.3.0; "
                         + "start this member with a release that speaks 3.7.0, actd 0.3.0 or later",
                 failure.getMessage());
     }

@@ -15,7 +15,8 @@ public interface ProposalApi {
     }
 
     /**
-     * Proposes a command and responds when it is applied locally. Fails immediately if too many commands are pending.
+     * Proposes a command and responds when it is applied locally. Fails immediately if too many commands are pending, or if
+     * the cluster does not allow the {@link CommandPayload#feature feature} of the command yet.
      * Fails with a timeout error after the request timeout (spec OP-61), although the command may still
      * be applied later (P-8).
      */

@@ -17,7 +17,6 @@ import io.actd.actors.peer.PeerMessage.LeaderResponse;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
@@ -205,9 +204,8 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     }
 
     private void flush() {
-        int maxBatch = member.state().members().allows(Feature.BATCHED_FORWARDING) ? MAX_BATCH : 1;
         batches.forEach((peer, messages) -> {
-            for (var batch : Lists.partition(messages, maxBatch))
+            for (var batch : Lists.partition(messages, MAX_BATCH))
                 peers.send(batch.size() == 1 ? batch.getFirst() : combine(peer, batch));
         });
         batches.clear();

@@ -230,6 +230,10 @@ final class MemberFacade implements MemberApi {
             callback.complete(Outcome.failure(EtcdError.STOPPED));
             return;
         }
+        if (!state().members().allows(command.feature())) {
+            callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
+            return;
+        }
         boolean admitted = pending.add(command.requestId(), callback, clock.nanoTime(), command.heldBytes(), retryable);
         if (admitted) submit(proposal);
         else callback.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));

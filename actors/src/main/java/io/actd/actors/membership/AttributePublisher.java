@@ -192,7 +192,7 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
         if (current == null && known.contains(null) && ticks < VERSION_WAIT_TICKS) return;
         // Members that have bootstrapped in this mode support it, even if one fails before it says so.
         if (current == null && config.reconfiguration().autoJoin())
-            known.replaceAll(version -> version == null ? ServerVersion.of(Feature.MANAGED_MEMBERSHIP) : version);
+            known.replaceAll(version -> version == null ? ServerVersion.of(Feature.EXTENSIONS) : version);
         var decided = ClusterVersionPolicy.of(current, known);
         if (decided != null) setVersion(decided, current == null);
     }

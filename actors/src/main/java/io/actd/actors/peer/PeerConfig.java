@@ -56,7 +56,7 @@ public final class PeerConfig {
      * Settings for what gossip says about this member.
      *
      * @param zone empty for none
-     * @param release the version of actd, such as {@code 0.1.0} or {@code 0.3.0-rc.1}
+     * @param release the version of actd, such as {@code 0.2.0} or {@code 0.3.0-rc.1}
      */
     public static Config attributes(String zone, String release) {
         var roles = zone.isEmpty() ? List.of() : List.of(ZONE_ROLE + zone);

@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.api.MemberChange;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
+import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
+import io.actd.protocol.extension.UndoRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -55,6 +58,8 @@ class ClusterVersionTest {
             cluster.startAs(2, now);
             awaitVersion(cluster, "3.6.0");
             ok(cluster.leader().put("k", "without it"));
+            var ofActd = cluster.leader().propose(entry -> entry.setUndo(UndoRequest.getDefaultInstance()));
+            assertEquals(Outcome.failure(EtcdError.NOT_CAPABLE), ofActd.join());
             cluster.startAs(3, "3.6.0");
             awaitVersion(cluster, "3.6.0");
 

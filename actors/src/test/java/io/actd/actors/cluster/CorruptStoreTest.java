@@ -11,7 +11,6 @@ import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.actors.peer.PeerMessage.SnapshotRequest;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.CompactionRequest;
@@ -135,7 +134,6 @@ class CorruptStoreTest {
         try (var cluster = TestCluster.ofThree(dir, CorruptionCheckSettings.NONE)) {
             var follower = cluster.follower();
             var state = follower.api().state();
-            TestCluster.await("blob files are in use", () -> state.members().allows(Feature.BLOB_FILES));
             flush(follower);
             var value = "v".repeat(4096);
             for (int i = 0; i < 2; i++) ok(follower.put("k", value));

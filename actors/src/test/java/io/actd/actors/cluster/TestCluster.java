@@ -96,7 +96,7 @@ public final class TestCluster implements AutoCloseable {
     /** Bootstraps three members, and pauses their {@link #clock}. So no lease expires, no request times out and no election starts. */
     static TestCluster withPausedClock(Path dir) {
         var cluster = ofThree(dir);
-        cluster.awaitAll("the cluster version", m -> m.api().state().members().allows(Feature.BATCHED_FORWARDING));
+        cluster.awaitAll("the cluster version", m -> m.api().state().members().allows(Feature.EXTENSIONS));
         await("a leader", () -> {
             cluster.clock.setPaused(true);
             boolean hasLeader = agreed(cluster.up()) != 0;

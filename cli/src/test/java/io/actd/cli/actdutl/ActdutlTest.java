@@ -207,7 +207,7 @@ class ActdutlTest {
 
     @Test
     void snapshotOfActd_restoresItsFeatureLevel(@TempDir Path store) throws IOException {
-        var version = ServerVersion.of(Feature.TENANT_QUOTAS);
+        var version = ServerVersion.of(Feature.EXTENSIONS);
         saveSnapshotAt(version, store);
         assertEquals(0, restore().exitCode);
         var environment = DataDirBuilder.ENVIRONMENT;

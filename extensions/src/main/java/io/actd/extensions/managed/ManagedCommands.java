@@ -12,6 +12,7 @@ import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.extension.MembershipSetRequest;
 import io.actd.protocol.extension.MembershipSetResponse;
 import io.actd.protocol.extension.MembershipSettings;
+import io.actd.raft.Effect;
 import io.actd.statemachine.cluster.ClusterCommands;
 import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.operation.Command;
@@ -78,11 +79,7 @@ final class ManagedCommands {
         @Override
         default Policy policy() {
             return Policy.write(
-                    Priority.ADMIN,
-                    AuditKind.ADMIN,
-                    Feature.MANAGED_MEMBERSHIP,
-                    BlockedBy.NONE,
-                    Idempotence.IDEMPOTENT);
+                    Priority.ADMIN, AuditKind.ADMIN, Feature.EXTENSIONS, BlockedBy.NONE, Idempotence.IDEMPOTENT);
         }
 
         @Override

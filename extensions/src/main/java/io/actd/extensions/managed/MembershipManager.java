@@ -115,7 +115,7 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
         reporter.report(managed);
         var status = member.status();
         boolean manual = flags == null && !managed.hasSettings();
-        if (manual || !status.isLeader() || !cluster.allows(Feature.MANAGED_MEMBERSHIP)) {
+        if (manual || !status.isLeader() || !cluster.allows(Feature.EXTENSIONS)) {
             tracker = null;
             return;
         }

@@ -23,10 +23,8 @@ public record QuotaSet(QuotaSetRequest request) implements Command {
 
     @Override
     public Policy policy() {
-        var feature = request.hasRoleQuota() || request.getQuota().getMaxHistoryBytes() != 0
-                ? Feature.TENANT_QUOTAS
-                : Feature.EXTENSIONS;
-        return Policy.write(Priority.ADMIN, AuditKind.ADMIN, feature, BlockedBy.NONE, Idempotence.IDEMPOTENT);
+        return Policy.write(
+                Priority.ADMIN, AuditKind.ADMIN, Feature.EXTENSIONS, BlockedBy.NONE, Idempotence.IDEMPOTENT);
     }
 
     @Override

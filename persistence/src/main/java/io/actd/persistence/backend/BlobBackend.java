@@ -30,8 +30,6 @@ public final class BlobBackend implements Backend {
     private final BlobFiles files;
     private final Sizes sizes;
 
-    private volatile boolean enabled = true;
-
     // Guarded by this.
     private final BlobFiles.Writer writer;
     /** A batch that failed may reappear after a restart, so nothing may be written or deleted after it. */
@@ -43,11 +41,6 @@ public final class BlobBackend implements Backend {
         this.files = new BlobFiles(disk, store.resolve(BLOBS));
         this.sizes = sizes;
         this.writer = files.new Writer(sizes.fileBytes);
-    }
-
-    /** While this is false, new values of any size stay in the database. */
-    void setEnabled(boolean enabled) {
-        this.enabled = enabled;
     }
 
     @Override
@@ -82,10 +75,9 @@ public final class BlobBackend implements Backend {
     public void write(WriteBatch batch, boolean sync) {
         exclusively(() -> {
             var stored = new WriteBatch();
-            int minBytes = enabled ? sizes.minValueBytes : Integer.MAX_VALUE;
             for (var record : batch.mutations()) {
                 var value = record.value();
-                if (value == null || (value.length < minBytes && !BlobPointer.matches(value)))
+                if (value == null || (value.length < sizes.minValueBytes && !BlobPointer.matches(value)))
                     stored.mutations().add(record);
                 else stored.put(record.bucket(), record.key(), writer.append(value));
             }

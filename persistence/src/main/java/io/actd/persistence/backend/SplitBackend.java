@@ -2,8 +2,6 @@ package io.actd.persistence.backend;
 
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.protocol.Feature;
-import io.actd.protocol.ServerVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -53,7 +51,6 @@ public final class SplitBackend implements Backend {
     public static final String REVISIONS = "revisions";
 
     private static final byte[] FIRST = {};
-    private static final byte[] CLUSTER_VERSION = RecordCodec.utf8("clusterVersion");
 
     /**
      * The key of the last accepted compaction in bucket {@code meta}. The revisions database gets a copy of that record
@@ -122,14 +119,6 @@ public final class SplitBackend implements Backend {
         this.failpoints = failpoints;
         this.watermark = Watermark.read(main);
         this.readable = watermark;
-        revisions.setEnabled(allowsBlobs(main.get(Bucket.CLUSTER, CLUSTER_VERSION)));
-    }
-
-    /** Until a rolling upgrade is complete, the previous release must be able to open the store. A new store, or one from etcd, has no feature level. */
-    private static boolean allowsBlobs(byte @Nullable [] clusterVersion) {
-        if (clusterVersion == null) return true;
-        var version = ServerVersion.parse(RecordCodec.text(clusterVersion));
-        return version.level() == 0 || version.has(Feature.BLOB_FILES);
     }
 
     /**
@@ -244,13 +233,10 @@ public final class SplitBackend implements Backend {
         var mainPart = new WriteBatch();
         var newest = watermark.newest;
         boolean stored = watermark.stored;
-        byte[] version = null;
         for (var record : batch.mutations()) {
             (record.bucket() == Bucket.KEY ? revisionsPart : mainPart)
                     .mutations()
                     .add(record);
-            if (record.bucket() == Bucket.CLUSTER && Arrays.equals(record.key(), CLUSTER_VERSION))
-                version = record.value();
             if (record.bucket() != Bucket.KEY || Arrays.compareUnsigned(record.key(), newest) < 0) continue;
             newest = record.key();
             stored = record.value() != null;
@@ -263,8 +249,6 @@ public final class SplitBackend implements Backend {
 
         if (revisionsPart.mutations().stream().anyMatch(record -> record.value() == null)) addCompaction(revisionsPart);
 
-        // The pointers of this batch become visible only together with its version.
-        if (version != null) revisions.setEnabled(allowsBlobs(version));
         boolean syncsEarlier = sync && unsynced;
         if (!revisionsPart.isEmpty() || syncsEarlier) revisions.write(revisionsPart, sync);
         failpoints.hit("backend-after-revisions");

@@ -1,7 +1,6 @@
 package io.actd.persistence.backend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,7 +11,6 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.testkit.FailpointSchedule;
-import io.actd.protocol.ServerVersion;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -215,32 +212,16 @@ final class SplitBackendTest {
         }
     }
 
-    private static WriteBatch largePut(int number, @Nullable String clusterVersion) {
+    private static WriteBatch largePut(int number) {
         var batch = new WriteBatch();
         batch.put(Bucket.KEY, new byte[] {(byte) number}, new byte[100_000]);
-        if (clusterVersion != null)
-            batch.put(Bucket.CLUSTER, RecordCodec.utf8("clusterVersion"), RecordCodec.utf8(clusterVersion));
         return batch;
-    }
-
-    @Test
-    void rollingUpgrade_createsNoBlobFileUntilItIsComplete() {
-        var blobs = directory.resolve(BlobBackend.BLOBS);
-        try (var store = open()) {
-            store.write(largePut(1, "3.7.0+7.actd-0.1.0"), true);
-        }
-        try (var store = open()) {
-            store.write(largePut(2, null), true);
-            assertFalse(Files.exists(blobs));
-            store.write(largePut(3, ServerVersion.CURRENT.toString()), true);
-            assertTrue(Files.exists(blobs));
-        }
     }
 
     @Test
     void restartBeforeTheDefragmentation_storeIsStillFragmented() {
         try (var store = open()) {
-            store.write(largePut(1, null), true);
+            store.write(largePut(1), true);
             var compaction = new WriteBatch();
             compaction.delete(Bucket.KEY, new byte[] {1});
             store.write(compaction, true);

@@ -121,7 +121,7 @@ public interface ClusterChange extends Procedure {
         @Override
         public Policy policy() {
             return Policy.write(
-                    Priority.ADMIN, AuditKind.ADMIN, Feature.MEMBER_REPORTS, BlockedBy.NONE, Idempotence.IDEMPOTENT);
+                    Priority.ADMIN, AuditKind.ADMIN, Feature.EXTENSIONS, BlockedBy.NONE, Idempotence.IDEMPOTENT);
         }
 
         @Override

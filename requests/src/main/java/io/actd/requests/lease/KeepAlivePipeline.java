@@ -3,7 +3,6 @@ package io.actd.requests.lease;
 import com.google.protobuf.Message;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.Feature;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.requests.Call;
 import io.actd.requests.Limit;
@@ -116,9 +115,7 @@ final class KeepAlivePipeline extends GraphStage<FlowShape<LeaseKeepAliveRequest
                 }
             }
             // Reserves for the next request too, because the first one is covered by the stream.
-            // Until the cluster batches them, more renewals would crowd Raft out of the queue to the leader.
-            boolean hasRoom = renewalMemory.tryResize(pending.size() * RENEWAL_BYTES)
-                    && (pending.isEmpty() || call.member().state().members().allows(Feature.BATCHED_FORWARDING));
+            boolean hasRoom = renewalMemory.tryResize(pending.size() * RENEWAL_BYTES);
             if (isClosed(in) && pending.isEmpty()) completeStage();
             else if (hasRoom && !isClosed(in) && !hasBeenPulled(in)) pull(in);
         }

@@ -59,7 +59,7 @@ public final class ClusterTable {
     /**
      * Loads the table.
      *
-     * @throws IllegalStateException if the cluster's version is later than {@code serverVersion}
+     * @throws IllegalStateException if the cluster's version is later than {@code serverVersion}, or obsolete
      */
     public static ClusterTable load(BufferedBackend backend, ServerVersion serverVersion) {
         var table = new ClusterTable(backend, serverVersion);
@@ -240,6 +240,10 @@ public final class ClusterTable {
 
     /** Spec OP-53. */
     private ServerVersion requireSupported(ServerVersion decided) {
+        if (decided.isObsolete())
+            throw new IllegalStateException("the cluster version " + decided
+                    + " is older than this release supports; upgrade all members to actd " + Feature.EXTENSIONS.since()
+                    + " first");
         if (serverVersion.compareTo(decided) >= 0) return decided;
         throw new IllegalStateException("invalid downgrade; server version is lower than determined cluster version: "
                 + serverVersion + " < " + decided + "; " + remedy(decided));
@@ -329,6 +333,6 @@ public final class ClusterTable {
      */
     public boolean allows(Feature feature) {
         var version = version();
-        return version != null && version.has(feature);
+        return feature == Feature.ETCD || (version != null && version.has(feature));
     }
 }

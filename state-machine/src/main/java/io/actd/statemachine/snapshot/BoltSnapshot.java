@@ -9,6 +9,7 @@ import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.bbolt.BoltWriter;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.protocol.Feature;
 import io.actd.protocol.ServerVersion;
 import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.StateMachine;
@@ -174,6 +175,9 @@ public final class BoltSnapshot implements AutoCloseable {
             if (version.level() > ServerVersion.CURRENT.level())
                 throw new IOException("the snapshot has features that this release lacks: restore it with actd "
                         + version.release() + " or later");
+            if (version.isObsolete())
+                throw new IOException("the snapshot is older than this release supports: restore it with actd "
+                        + Feature.EXTENSIONS.since() + ", and take another one");
         } catch (IllegalArgumentException e) {
             throw new IOException("the cluster version of the snapshot is corrupt", e);
         }
