@@ -12,6 +12,8 @@ import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.api.Compare;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
@@ -19,8 +21,7 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
-import io.actd.protocol.extension.ExtensionGrpc;
-import io.actd.protocol.extension.UndoRequest;
+import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation.Priority;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -155,21 +156,25 @@ class SchedulingTest {
         server = TestServer.start(dir, clock, api -> member = new FaultInjectingMember(api));
         server.awaitFeatures();
         var calls = new TestCalls(server);
-        long revision = calls.put(PUT).getHeader().getRevision();
-        var undo = UndoRequest.newBuilder()
+        for (int i = 0; i < Command.MANY_KEYS; ) {
+            var txn = TxnRequest.newBuilder();
+            for (int end = i + 128; i < end; i++)
+                txn.addSuccessBuilder().getRequestPutBuilder().setKey(bytes("k" + i));
+            KVGrpc.newBlockingStub(server.channel()).txn(txn.build());
+        }
+        var delete = DeleteRangeRequest.newBuilder()
                 .setKey(bytes("k"))
-                .setToRevision(revision - 1)
-                .setUnchangedSince(revision)
+                .setRangeEnd(bytes("l"))
                 .build();
         member.heldProposals = held;
-        var undone = ExtensionGrpc.newFutureStub(server.channel()).undo(undo);
+        var deleted = KVGrpc.newFutureStub(server.channel()).deleteRange(delete);
         await("it is proposed", () -> held.size() == 1);
         member.heldProposals = null;
         calls.put("other", "v");
         skippedNanos.set(election.toNanos());
         delays.clear();
         resume();
-        undone.get();
+        deleted.get();
 
         assertFalse(delays.isEmpty(), "there is a pause, because another client has written");
         assertTrue(Collections.max(delays).compareTo(election) < 0, delays::toString);

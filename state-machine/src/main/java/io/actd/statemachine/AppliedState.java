@@ -8,7 +8,6 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
-import io.actd.persistence.mvcc.MassDeletes;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.WriteListener;
 import io.actd.protocol.EtcdError;
@@ -23,7 +22,6 @@ import io.actd.statemachine.auth.AuthChecks;
 import io.actd.statemachine.auth.AuthTable;
 import io.actd.statemachine.auth.SimpleTokens;
 import io.actd.statemachine.cluster.ClusterTable;
-import io.actd.statemachine.history.RevisionTimes;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Command;
@@ -42,7 +40,6 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The tables of one store. {@link StateMachine} replaces it as a whole when a snapshot is installed. */
@@ -57,7 +54,6 @@ final class AppliedState implements State {
 
     final ConsistentIndex consistentIndex;
     final AuthTable auth;
-    final RevisionTimes times;
     /** [persistent] see {@link StateMachine#isCorrupt} */
     volatile boolean corrupt;
 
@@ -94,16 +90,14 @@ final class AppliedState implements State {
         this.headers = headers;
         this.clock = environment.clock();
         this.leases = LeaseTable.load(backend, options.minLeaseTtlSeconds());
-        var listeners = Stream.concat(
-                        Stream.of(new MassDeletes()),
-                        options.extensions().stream().map(StateExtension::newWriteListener))
+        var listeners = options.extensions().stream()
+                .map(StateExtension::newWriteListener)
                 .filter(Objects::nonNull)
                 .toArray(WriteListener[]::new);
         for (var listener : listeners) tables.put(listener.getClass(), listener);
         // The store is loaded after the leases, because it attaches its keys to them.
         this.store = MvccStore.load(backend, environment, leases::attach, listeners);
         this.appliedRevision = store.revision();
-        this.times = RevisionTimes.load(backend, store.revision());
         this.cluster = ClusterTable.load(backend, options.version());
         this.alarms = AlarmTable.load(backend);
         this.consistentIndex = ConsistentIndex.load(backend);
@@ -112,7 +106,7 @@ final class AppliedState implements State {
                 backend,
                 new SimpleTokens(clock, environment.memory().of(Budget.TOKENS).limitBytes()));
         this.corrupt = backend.get(Bucket.META, CORRUPT) != null;
-        for (var table : List.of(leases, times, cluster, alarms, auth)) tables.put(table.getClass(), table);
+        for (var table : List.of(leases, cluster, alarms, auth)) tables.put(table.getClass(), table);
         for (var extension : options.extensions()) {
             var table = extension.load(new StateExtension.Source(backend, this, options, environment));
             steps.addAll(extension.applySteps());
@@ -173,7 +167,6 @@ final class AppliedState implements State {
 
     /** Buffers what the tables have held back, and the applied index. Returns false if no entry was applied since the last call. */
     boolean prepareFlush() {
-        times.writeIfChanged();
         extensionTables.forEach(Table::beforeFlush);
         return consistentIndex.writeIfAdvanced(backend);
     }

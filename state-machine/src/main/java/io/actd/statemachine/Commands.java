@@ -12,7 +12,6 @@ import io.actd.statemachine.auth.RoleCommands;
 import io.actd.statemachine.auth.TokenAdd;
 import io.actd.statemachine.auth.UserCommands;
 import io.actd.statemachine.cluster.ClusterCommands;
-import io.actd.statemachine.history.Undo;
 import io.actd.statemachine.kv.Compact;
 import io.actd.statemachine.kv.DeleteRange;
 import io.actd.statemachine.kv.Put;
@@ -84,7 +83,6 @@ public final class Commands {
             case DELETE_RANGE -> new DeleteRange(entry.getDeleteRange());
             case TXN -> new Txn(entry.getTxn(), entry.getPutOptions());
             case COMPACTION -> new Compact(entry.getCompaction());
-            case UNDO -> new Undo(entry.getUndo());
             case LEASE_GRANT ->
                 new LeaseGrant(entry.getLeaseGrant(), entry.getHeader().getID());
             case LEASE_REVOKE -> new LeaseRevoke(entry.getLeaseRevoke(), entry.getLeaseGrantIdsList());

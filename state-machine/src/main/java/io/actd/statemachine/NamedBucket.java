@@ -30,13 +30,6 @@ public record NamedBucket(Bucket bucket, String name, Content content, String lo
             .map(NamedBucket::ofEtcd)
             .toList();
 
-    /** The buckets of the tables that the state machine loads although etcd does not have them. */
-    private static final List<NamedBucket> BUILT_IN = List.of(new NamedBucket(
-            Bucket.EXTENSION_13,
-            "revision_times",
-            Content.DATA,
-            "the times of revisions: history can be read only by revision"));
-
     private static NamedBucket ofEtcd(Bucket bucket) {
         var content =
                 switch (bucket) {
@@ -50,7 +43,7 @@ public record NamedBucket(Bucket bucket, String name, Content content, String lo
     /** Returns the buckets of etcd and of these extensions, sorted by name as in a snapshot file. */
     public static List<NamedBucket> all(List<StateExtension> extensions) {
         return Stream.concat(
-                        Stream.concat(ETCD.stream(), BUILT_IN.stream()),
+                        ETCD.stream(),
                         extensions.stream().map(StateExtension::bucket).filter(Objects::nonNull))
                 .sorted(Comparator.comparing(NamedBucket::name))
                 .toList();

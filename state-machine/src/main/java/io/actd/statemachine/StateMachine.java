@@ -223,15 +223,12 @@ public final class StateMachine implements AutoCloseable {
             throw state.cluster.unknown("a command with the fields " + fields);
         }
         long requestId = entry.hasHeader() ? entry.getHeader().getID() : entry.getID(); // spec FM-38
-        long revision = state.store.revision();
         var result = execute(
                 requestId,
                 entry.getClientHash(),
                 v2Entry == null ? Commands.name(entry) : "",
                 () -> state.execute(command, entry));
-        state.times.record(entry.getUnixMillis(), revision, state.store.revision());
-        if (result.compacted()) state.times.trim(state.store.compactedRevision());
-        for (var table : state.extensionTables) table.onApplied(entry);
+        for (var table : state.extensionTables) table.onApplied(state, entry);
         return result;
     }
 

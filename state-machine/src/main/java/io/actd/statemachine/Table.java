@@ -1,6 +1,7 @@
 package io.actd.statemachine;
 
 import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.statemachine.operation.State;
 
 /**
  * The replicated state of a {@link StateExtension} in one store. Only the writer thread modifies a table, while it applies an
@@ -11,7 +12,7 @@ import io.actd.protocol.api.InternalRaftRequest;
  */
 public interface Table {
     /** Observes each command after it was applied or rejected. What it changes must depend only on the log. */
-    default void onApplied(InternalRaftRequest entry) {}
+    default void onApplied(State state, InternalRaftRequest entry) {}
 
     /** Puts the records that the table has held back, for example because they change with every command. */
     default void beforeFlush() {}

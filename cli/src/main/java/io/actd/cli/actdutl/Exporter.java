@@ -2,7 +2,6 @@ package io.actd.cli.actdutl;
 
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
-import io.actd.extensions.quota.QuotaExtension;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.raft.Entry;
@@ -44,7 +43,8 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
             try (var backend = member.open(log)) {
                 var snapshotMetadata = snapshotMetadata(backend);
                 var rest = WalTail.after(snapshotMetadata.index(), log);
-                boolean hasQuotas = hasRecords(backend, QuotaExtension.BUCKET);
+                boolean hasQuotas = StoreFile.BUCKETS.stream()
+                        .anyMatch(named -> named.name().equals("quotas") && hasRecords(backend, named.bucket()));
                 for (var entry : rest.entries()) requireKnownToEtcd(entry, hasQuotas);
                 write(backend, created.snapDir().resolve("db"));
                 created.finish(snapshotMetadata, rest, null);

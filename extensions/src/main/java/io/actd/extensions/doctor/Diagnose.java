@@ -2,6 +2,7 @@ package io.actd.extensions.doctor;
 
 import io.actd.extensions.timeline.Observation;
 import io.actd.extensions.timeline.Timeline;
+import io.actd.extensions.timetravel.UndoableDeletes;
 import io.actd.protocol.Feature;
 import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.DiagnoseRequest;
@@ -11,10 +12,14 @@ import io.actd.requests.cluster.StatusReport;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Gathers the reports of all members, and returns their {@link Diagnosis}, events and samples. */
-public record Diagnose(DiagnoseRequest request, ClusterStatus clusterStatus, Timeline timeline)
-        implements StatusReport {
+public record Diagnose(
+        DiagnoseRequest request,
+        ClusterStatus clusterStatus,
+        Timeline timeline,
+        @Nullable UndoableDeletes undoable) implements StatusReport {
     @Override
     public Policy policy() {
         return Policy.read(
@@ -24,7 +29,7 @@ public record Diagnose(DiagnoseRequest request, ClusterStatus clusterStatus, Tim
     @Override
     public CompletionStage<DiagnoseResponse> execute(Call call) {
         boolean isRoot = call.permissions().isRoot();
-        var deletes = UndoableDeletes.of(call.state(), call.permissions());
+        List<MassDelete> deletes = undoable == null ? List.of() : undoable.of(call.state(), call.permissions());
         var cluster = clusterStatus.execute(call);
         var reports = timeline.reports().observeAll();
         var scheduler = call.processor().scheduler();

@@ -4,6 +4,7 @@ import io.actd.extensions.Extension;
 import io.actd.extensions.MemberSetup;
 import io.actd.extensions.OpenedMember;
 import io.actd.extensions.timeline.Timeline;
+import io.actd.extensions.timetravel.UndoableDeletes;
 import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.DiagnoseRequest;
 import io.actd.protocol.extension.StatusAuthenticateRequest;
@@ -26,10 +27,11 @@ public final class DoctorExtension implements Extension {
                 RpcMethod.of("ClusterStatus", noRequest, request -> status).at("/v3/actd/status"));
         setup.addMethod(RpcMethod.of(
                 "StatusAuthenticate", StatusAuthenticateRequest.getDefaultInstance(), StatusAuthenticate::new));
+        var undoable = setup.find(UndoableDeletes.class).orElse(null);
         setup.find(Timeline.class)
                 .ifPresent(timeline -> setup.addMethod(RpcMethod.of(
                         "Diagnose",
                         DiagnoseRequest.getDefaultInstance(),
-                        request -> new Diagnose(request, status, timeline))));
+                        request -> new Diagnose(request, status, timeline, undoable))));
     }
 }

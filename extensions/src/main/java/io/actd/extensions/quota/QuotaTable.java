@@ -306,7 +306,7 @@ public final class QuotaTable implements Table, WriteListener {
     }
 
     @Override
-    public void onApplied(InternalRaftRequest entry) {
+    public void onApplied(State state, InternalRaftRequest entry) {
         recentWrites.advanceTo(store.revision());
     }
 

@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.actd.persistence.mvcc.Encoding;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Encodes the result of a command for its retries: an error, or a response without its header and key-values. The
  * key-values stay in the store's history, so the record says only where to read them. A plain Put takes about 6 bytes.
  */
-final class ResultCodec {
+public final class ResultCodec {
     /** Above this size, only the revision of a response is kept. */
     static final int MAX_BYTES = 64 << 10;
 
@@ -59,6 +60,12 @@ final class ResultCodec {
             UndoResponse.getDefaultInstance());
 
     private ResultCodec() {}
+
+    /** Returns whether a retry can get a response of this type. For any other type, it only learns that the command was applied. */
+    public static boolean canKeep(Descriptors.Descriptor type) {
+        return RESPONSES.stream()
+                .anyMatch(response -> response.getDescriptorForType().equals(type));
+    }
 
     static byte[] encode(Outcome.Failure failure) {
         var detail = Ascii.truncate(failure.detail(), MAX_DETAIL_CHARS, "");

@@ -12,6 +12,7 @@ import io.actd.extensions.quota.QuotaExtension;
 import io.actd.extensions.registry.RegistryExtension;
 import io.actd.extensions.requestid.RequestIdExtension;
 import io.actd.extensions.timeline.TimelineExtension;
+import io.actd.extensions.timetravel.TimeTravelExtension;
 import io.actd.statemachine.StateExtension;
 import java.util.List;
 
@@ -22,6 +23,7 @@ public final class Extensions {
             // These have replicated state. Quotas must precede request IDs, whose limit they set.
             new QuotaExtension(),
             new RequestIdExtension(),
+            new TimeTravelExtension(),
             new ManagedExtension(),
 
             // These observe the member and its calls.

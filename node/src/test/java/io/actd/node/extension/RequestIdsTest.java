@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.extensions.ExtensionServer;
 import io.actd.extensions.requestid.RequestIdExtension;
+import io.actd.extensions.timetravel.TimeTravelExtension;
 import io.actd.grpc.TestCalls;
 import io.actd.grpc.TestServer;
 import io.actd.protocol.EtcdError;
@@ -52,7 +53,7 @@ class RequestIdsTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        server = ExtensionServer.start(dir, new RequestIdExtension());
+        server = ExtensionServer.start(dir, new RequestIdExtension(), new TimeTravelExtension());
         TestServer.await("the feature", () -> server.member().state().members().allows(Feature.EXTENSIONS));
     }
 

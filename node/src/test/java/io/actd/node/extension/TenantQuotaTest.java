@@ -14,6 +14,7 @@ import io.actd.extensions.ExtensionServer;
 import io.actd.extensions.quota.QuotaExtension;
 import io.actd.extensions.requestid.RequestIdExtension;
 import io.actd.extensions.requestid.RequestTable;
+import io.actd.extensions.timetravel.TimeTravelExtension;
 import io.actd.grpc.ReceivedResponses;
 import io.actd.grpc.TestServer;
 import io.actd.persistence.environment.Clock;
@@ -88,7 +89,8 @@ class TenantQuotaTest {
     }
 
     private void start(TestServer.Options options) throws Exception {
-        server = ExtensionServer.start(dir, options, Map.of(), new QuotaExtension(), new RequestIdExtension());
+        server = ExtensionServer.start(
+                dir, options, Map.of(), new QuotaExtension(), new RequestIdExtension(), new TimeTravelExtension());
         server.awaitFeatures();
         var auth = AuthGrpc.newBlockingStub(server.channel());
         for (var name : List.of("root", "ann", "bob")) {

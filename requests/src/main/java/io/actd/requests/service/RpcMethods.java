@@ -47,10 +47,7 @@ import io.actd.protocol.election.CampaignRequest;
 import io.actd.protocol.election.LeaderRequest;
 import io.actd.protocol.election.ProclaimRequest;
 import io.actd.protocol.election.ResignRequest;
-import io.actd.protocol.extension.ChangesRequest;
-import io.actd.protocol.extension.RevisionAtRequest;
 import io.actd.protocol.extension.TransferLeadershipRequest;
-import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.lock.LockRequest;
 import io.actd.protocol.lock.UnlockRequest;
 import io.actd.requests.Caller;
@@ -77,10 +74,6 @@ import io.actd.statemachine.auth.AuthQuery;
 import io.actd.statemachine.auth.RoleCommands;
 import io.actd.statemachine.auth.UserCommands;
 import io.actd.statemachine.cluster.MemberList;
-import io.actd.statemachine.history.Changes;
-import io.actd.statemachine.history.RevisionAt;
-import io.actd.statemachine.history.Undo;
-import io.actd.statemachine.history.UndoPreview;
 import io.actd.statemachine.kv.DeleteRange;
 import io.actd.statemachine.kv.Put;
 import io.actd.statemachine.kv.Range;
@@ -175,12 +168,6 @@ public final class RpcMethods {
                 "TransferLeadership",
                 TransferLeadershipRequest.getDefaultInstance(),
                 ClusterChange.TransferLeadership::new);
-        add("RevisionAt", RevisionAtRequest.getDefaultInstance(), RevisionAt::new);
-        add("Changes", ChangesRequest.getDefaultInstance(), Changes::new);
-        add(RpcMethod.forCaller(
-                "Undo",
-                UndoRequest.getDefaultInstance(),
-                (undo, caller) -> undo.getDryRun() ? new UndoPreview(undo, caller.deadlineNanos()) : new Undo(undo)));
     }
 
     /** The methods by their names, by the full names of their services. */

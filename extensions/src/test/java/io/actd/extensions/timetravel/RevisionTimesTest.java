@@ -1,4 +1,4 @@
-package io.actd.statemachine.history;
+package io.actd.extensions.timetravel;
 
 import static io.actd.statemachine.StateMachineFixture.command;
 import static io.actd.statemachine.StateMachineFixture.errorOf;
@@ -34,7 +34,7 @@ class RevisionTimesTest {
     private static final long CENTURY = 876_000 * HOUR;
 
     @AutoClose
-    private final StateMachineFixture machine = new StateMachineFixture();
+    private final StateMachineFixture machine = new StateMachineFixture(new TimeTravelExtension());
 
     private long putAt(long millis) {
         machine.apply(command().setPut(TestRequests.put("k", "v")).setUnixMillis(millis));
@@ -134,22 +134,22 @@ class RevisionTimesTest {
     @Test
     void map_growsLogarithmicallyAndIsTrimmedInItsBucketToo() {
         var backend = new BufferedBackend(new MemoryBackend(), new Failpoints());
-        var times = RevisionTimes.load(backend, 1);
+        var times = RevisionTimes.load(backend, 1, -1);
         for (long revision = 2; revision <= 200_000; revision++) times.record(START + revision, revision - 1, revision);
-        times.writeIfChanged();
+        times.beforeFlush();
         assertTrue(times.spans().size() <= 6 * 4096, "spans: " + times.spans().size());
-        assertEquals(times.spans(), RevisionTimes.load(backend, 200_000).spans());
+        assertEquals(times.spans(), RevisionTimes.load(backend, 200_000, -1).spans());
         times.trim(199_990);
-        assertTrue(RevisionTimes.load(backend, 200_000).spans().size() <= 256);
+        assertTrue(RevisionTimes.load(backend, 200_000, -1).spans().size() <= 256);
     }
 
     @Test
     void storeWithRevisionsThatTheMapLacks_discardsTheMap() {
         var backend = new BufferedBackend(new MemoryBackend(), new Failpoints());
-        var times = RevisionTimes.load(backend, 1);
+        var times = RevisionTimes.load(backend, 1, -1);
         times.record(START, 1, 2);
-        times.writeIfChanged();
-        assertEquals(List.of(), RevisionTimes.load(backend, 3).spans());
+        times.beforeFlush();
+        assertEquals(List.of(), RevisionTimes.load(backend, 3, -1).spans());
     }
 
     /**

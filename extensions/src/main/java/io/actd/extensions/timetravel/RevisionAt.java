@@ -1,4 +1,4 @@
-package io.actd.statemachine.history;
+package io.actd.extensions.timetravel;
 
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;

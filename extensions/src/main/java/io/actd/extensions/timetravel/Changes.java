@@ -1,9 +1,8 @@
-package io.actd.statemachine.history;
+package io.actd.extensions.timetravel;
 
 import com.google.protobuf.ByteString;
+import io.actd.extensions.timetravel.RangeHistory.Position;
 import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.mvcc.RangeHistory;
-import io.actd.persistence.mvcc.RangeHistory.Position;
 import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;

@@ -1,4 +1,4 @@
-package io.actd.statemachine.history;
+package io.actd.extensions.timetravel;
 
 import static io.actd.statemachine.StateMachineFixture.command;
 import static io.actd.statemachine.StateMachineFixture.errorOf;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** The pages of the Changes RPC. */
 class ChangesTest {
     @AutoClose
-    private final StateMachineFixture machine = new StateMachineFixture();
+    private final StateMachineFixture machine = new StateMachineFixture(new TimeTravelExtension());
 
     private static ChangesRequest.Builder request() {
         return ChangesRequest.newBuilder().setKey(bytes("c")).setRangeEnd(bytes("h"));

@@ -1,8 +1,7 @@
-package io.actd.statemachine.history;
+package io.actd.extensions.timetravel;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.mvcc.RangeHistory;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.UndoRequest;

@@ -1,11 +1,12 @@
-package io.actd.statemachine.history;
+package io.actd.extensions.timetravel;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.statemachine.Table;
 import io.actd.statemachine.operation.State;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,7 +22,7 @@ import java.util.List;
  * one chunk of the next level. So at least the last 3 968 milliseconds with a write are exact, older ones lose precision
  * in proportion to their age, and there are never more than 65 536 spans.
  */
-public final class RevisionTimes {
+final class RevisionTimes implements Table {
     private static final int CHUNK_SPANS = 128;
     private static final int CHUNKS_PER_LEVEL = 32;
     private static final int LEVELS = 16;
@@ -81,7 +82,13 @@ public final class RevisionTimes {
     /** Whether the last chunk differs from its record. */
     private boolean dirty;
 
-    private RevisionTimes(BufferedBackend backend) {
+    // The revisions of the store after the previous command. Writer thread only.
+    private long appliedRevision;
+    private long trimmedRevision;
+
+    private RevisionTimes(BufferedBackend backend, long appliedRevision, long compactedRevision) {
+        this.trimmedRevision = compactedRevision;
+        this.appliedRevision = appliedRevision;
         this.backend = backend;
     }
 
@@ -89,11 +96,21 @@ public final class RevisionTimes {
      * Loads the map of a store. A map that does not end at the store's revision is discarded: etcd or a restore has added
      * revisions whose times are unknown.
      */
-    public static RevisionTimes load(BufferedBackend backend, long revision) {
-        var times = new RevisionTimes(backend);
-        backend.forEach(Bucket.EXTENSION_13, (key, value) -> times.chunks.add(Chunk.decode(key, value)));
+    static RevisionTimes load(BufferedBackend backend, long revision, long compactedRevision) {
+        var times = new RevisionTimes(backend, revision, compactedRevision);
+        backend.forEach(TimeTravelExtension.BUCKET, (key, value) -> times.chunks.add(Chunk.decode(key, value)));
         if (!times.chunks.isEmpty() && times.chunks.getLast().lastRevision() != revision) times.trim(Long.MAX_VALUE);
         return times;
+    }
+
+    @Override
+    public void onApplied(State state, InternalRaftRequest entry) {
+        var store = state.store();
+        record(entry.getUnixMillis(), appliedRevision, store.revision());
+        appliedRevision = store.revision();
+        if (store.compactedRevision() == trimmedRevision) return;
+        trimmedRevision = store.compactedRevision();
+        trim(trimmedRevision);
     }
 
     /**
@@ -102,7 +119,7 @@ public final class RevisionTimes {
      *
      * @param unixMillis 0 or less if the command has no time; it then counts as part of the previous one
      */
-    public synchronized void record(long unixMillis, long beforeRevision, long afterRevision) {
+    synchronized void record(long unixMillis, long beforeRevision, long afterRevision) {
         if (chunks.isEmpty()) {
             if (unixMillis <= 0) return;
             append(beforeRevision, new TimeSpan(unixMillis, unixMillis, beforeRevision));
@@ -118,7 +135,7 @@ public final class RevisionTimes {
     }
 
     private void append(long afterRevision, TimeSpan span) {
-        writeIfChanged();
+        beforeFlush();
         chunks.add(new Chunk(afterRevision, 0, new ArrayList<>(List.of(span))));
         dirty = true;
         for (int level = 0, end = chunks.size(); ; level++) {
@@ -138,21 +155,23 @@ public final class RevisionTimes {
         spans.addAll(newer.spans);
         var merged = new Chunk(older.afterRevision, level, TimeSpan.thinned(spans, CHUNK_SPANS));
         chunks.set(at, merged);
-        backend.delete(Bucket.EXTENSION_13, newer.key());
-        backend.put(Bucket.EXTENSION_13, merged.key(), merged.encode());
+        backend.delete(TimeTravelExtension.BUCKET, newer.key());
+        backend.put(TimeTravelExtension.BUCKET, merged.key(), merged.encode());
     }
 
     /** Removes the chunks that have only compacted revisions. */
-    public synchronized void trim(long compactedRevision) {
+    synchronized void trim(long compactedRevision) {
         while (!chunks.isEmpty() && chunks.getFirst().lastRevision() < compactedRevision)
-            backend.delete(Bucket.EXTENSION_13, chunks.removeFirst().key());
+            backend.delete(TimeTravelExtension.BUCKET, chunks.removeFirst().key());
     }
 
-    /** Buffers the last chunk. Must be called before each flush. */
-    public synchronized void writeIfChanged() {
+    @Override
+    public synchronized void beforeFlush() {
         if (!dirty) return;
         backend.put(
-                Bucket.EXTENSION_13, chunks.getLast().key(), chunks.getLast().encode());
+                TimeTravelExtension.BUCKET,
+                chunks.getLast().key(),
+                chunks.getLast().encode());
         dirty = false;
     }
 
@@ -164,7 +183,7 @@ public final class RevisionTimes {
     }
 
     /** Returns the time by which a revision was written, or 0 if it is unknown. */
-    public synchronized long millisOf(long revision) {
+    synchronized long millisOf(long revision) {
         for (var chunk : chunks.reversed()) {
             if (revision <= chunk.afterRevision) continue;
             for (var span : chunk.spans) if (revision <= span.revision()) return span.lastMillis();
@@ -174,7 +193,7 @@ public final class RevisionTimes {
     }
 
     /** Returns the table of a state. */
-    public static RevisionTimes of(State state) {
+    static RevisionTimes of(State state) {
         return state.table(RevisionTimes.class);
     }
 }

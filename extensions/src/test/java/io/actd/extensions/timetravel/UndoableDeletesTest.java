@@ -1,4 +1,4 @@
-package io.actd.extensions.doctor;
+package io.actd.extensions.timetravel;
 
 import static io.actd.statemachine.TestRequests.delete;
 import static io.actd.statemachine.TestRequests.put;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class UndoableDeletesTest {
     @AutoClose
-    private final StateMachineFixture machine = new StateMachineFixture();
+    private final StateMachineFixture machine = new StateMachineFixture(new TimeTravelExtension());
 
     private long revision() {
         return machine.state().store().revision();
@@ -27,9 +27,11 @@ class UndoableDeletesTest {
     private List<String> deletes() {
         var state = machine.state();
         var anybody = new AuthChecks(state.auth(), () -> AuthInfo.ANONYMOUS, state.leases(), AuthChecks.Mode.FULL);
-        return UndoableDeletes.of(state.current(), anybody).stream()
-                .map(each -> each.keys() + " under " + each.prefix().toStringUtf8() + " after " + each.afterRevision())
-                .toList();
+        return new UndoableDeletes()
+                .of(state.current(), anybody).stream()
+                        .map(each -> each.keys() + " under " + each.prefix().toStringUtf8() + " after "
+                                + each.afterRevision())
+                        .toList();
     }
 
     /** A restarted member finds the same. */

@@ -1,4 +1,4 @@
-package io.actd.statemachine.history;
+package io.actd.extensions.timetravel;
 
 import java.util.ArrayList;
 import java.util.BitSet;

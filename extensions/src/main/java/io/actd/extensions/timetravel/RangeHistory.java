@@ -1,6 +1,11 @@
-package io.actd.persistence.mvcc;
+package io.actd.extensions.timetravel;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.mvcc.KeyHistory;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.KeySlice;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.RangeSelection;
 import io.actd.protocol.extension.RevisionSummary;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
@@ -22,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  * caller other than the writer must check {@link MvccStore#compactedRevision} afterwards, and expect a
  * {@link ReadCompactedException}.
  */
-public final class RangeHistory {
+final class RangeHistory {
     /** The size of the records that are in memory at once, unless a single change needs more. */
-    public static final int PAGE_BYTES = 1 << 20;
+    static final int PAGE_BYTES = 1 << 20;
 
     /** The place of a change in the order of all changes. */
-    public record Position(long main, int sub) implements Comparable<Position> {
+    record Position(long main, int sub) implements Comparable<Position> {
         /** Returns the position between a revision and the next. */
-        public static Position endOf(long revision) {
+        static Position endOf(long revision) {
             return new Position(revision, Integer.MAX_VALUE);
         }
 
@@ -46,7 +51,7 @@ public final class RangeHistory {
      * @param summaries one for each event of {@link #revisions}, otherwise empty
      * @param last the exclusive bound of the next page, or null if there is none
      */
-    public record Page(
+    record Page(
             List<Event> events,
             List<RevisionSummary> summaries,
             @Nullable Position last) {}
@@ -60,11 +65,10 @@ public final class RangeHistory {
      * @param oldKeyBytes the size of those keys
      * @param oldBytes the size of their key-values at that revision
      */
-    public record Extent(long keys, long bytes, long oldKeys, long oldKeyBytes, long oldBytes) {}
+    record Extent(long keys, long bytes, long oldKeys, long oldKeyBytes, long oldBytes) {}
 
     /** A key at two revisions; null where it did not exist. */
-    public record Difference(
-            @Nullable KeyValue earlier, @Nullable KeyValue later) {}
+    record Difference(@Nullable KeyValue earlier, @Nullable KeyValue later) {}
 
     /** Two positions in the history of a key; -1 where the key did not exist. */
     private record Pair(KeyHistory history, int earlier, int later) {
@@ -109,20 +113,20 @@ public final class RangeHistory {
     private final KeySlice slice;
     private final MvccStore store;
 
-    public RangeHistory(MvccStore store, KeyRange range) {
+    RangeHistory(MvccStore store, KeyRange range) {
         this.slice = store.keys(range);
         this.store = store;
     }
 
     /** Returns the first changes between two positions, both exclusive: at most {@code limit}, and about {@link #PAGE_BYTES}. */
-    public Page changes(Position after, Position before, boolean newestFirst, int limit) {
+    Page changes(Position after, Position before, boolean newestFirst, int limit) {
         var found = firstChanges(after, before, newestFirst, limit + 1);
         var events = events(found, limit, after.main);
         return new Page(events, List.of(), events.size() < found.size() ? found.get(events.size() - 1).position : null);
     }
 
     /** Like {@link #changes}, with the first change and a summary of each revision in {@code (after, to]}. */
-    public Page revisions(long after, long to, boolean newestFirst, int limit) {
+    Page revisions(long after, long to, boolean newestFirst, int limit) {
         var found = firstRevisions(after, to, newestFirst, limit + 1);
         var events = events(found.stream().map(counter -> counter.first).toList(), limit, after);
         var summaries = found.stream()
@@ -205,7 +209,8 @@ public final class RangeHistory {
     }
 
     /** Returns the first key that was put or deleted after a revision, or null if there is none. */
-    public @Nullable ByteString firstChangedAfter(long revision) {
+    @Nullable
+    ByteString firstChangedAfter(long revision) {
         for (var keys = slice.ascending(); keys.next(); ) {
             var history = keys.history();
             if (history.main(history.size() - 1) > revision) return ByteString.copyFrom(keys.key());
@@ -217,7 +222,8 @@ public final class RangeHistory {
      * Returns the first key with which the {@link #extent} or the number of visited keys would exceed a limit, or null if there is
      * none. It is never the first key of the range. Reads only the index, and only up to that key.
      */
-    public @Nullable ByteString splitKey(long earlier, long later, int maxKeys, long maxBytes, int maxVisitedKeys) {
+    @Nullable
+    ByteString splitKey(long earlier, long later, int maxKeys, long maxBytes, int maxVisitedKeys) {
         int visited = 0;
         int count = 0;
         long bytes = 0;
@@ -234,7 +240,7 @@ public final class RangeHistory {
     }
 
     /** Measures the differences between two revisions. Reads only the index. */
-    public Extent extent(long earlier, long later) {
+    Extent extent(long earlier, long later) {
         long count = 0;
         long bytes = 0;
         long oldKeys = 0;
@@ -257,7 +263,7 @@ public final class RangeHistory {
      * Passes each key that was written between two revisions and exists at one of them to {@code action}, in ascending
      * order. The writer may put or delete that key in the action.
      */
-    public void differences(long earlier, long later, Consumer<Difference> action) {
+    void differences(long earlier, long later, Consumer<Difference> action) {
         var pairs = new ArrayList<Pair>();
         long bytes = 0;
         for (var keys = slice.ascending(); keys.next(); ) {

@@ -1,4 +1,4 @@
-package io.actd.statemachine.history;
+package io.actd.extensions.timetravel;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;

@@ -1,6 +1,7 @@
-package io.actd.persistence.mvcc;
+package io.actd.extensions.timetravel;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.mvcc.WriteListener;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the writer thread may report changes. Any thread may call {@link #runs}.
  */
-public final class MassDeletes implements WriteListener {
+final class MassDeletes implements WriteListener {
     private static final int MIN_KEYS = 100;
     private static final int MAX_RUNS = 16;
     private static final int MAX_SAMPLES = 32;
@@ -29,7 +30,7 @@ public final class MassDeletes implements WriteListener {
      * @param prefix common to all deleted keys
      * @param sampleKeys up to 32 of the deleted keys, from the first on. Like the prefix and {@code lastKey}, they are truncated to 1 KiB
      */
-    public record Run(
+    record Run(
             long afterRevision,
             long lastRevision,
             long keys,
@@ -37,7 +38,7 @@ public final class MassDeletes implements WriteListener {
             List<ByteString> sampleKeys,
             ByteString lastKey) {
         /** Returns the prefix up to its last slash; empty if it has none. */
-        public ByteString folder() {
+        ByteString folder() {
             int length = prefix.size();
             while (length > 0 && prefix.byteAt(length - 1) != '/') length--;
             return prefix.substring(0, length);
@@ -76,7 +77,7 @@ public final class MassDeletes implements WriteListener {
     private volatile List<Run> runs = List.of();
 
     /** Returns up to 16 runs of at least 100 keys, oldest first. If there were more, small and old ones are omitted. */
-    public List<Run> runs() {
+    List<Run> runs() {
         return runs;
     }
 

@@ -1,23 +1,22 @@
-package io.actd.extensions.doctor;
+package io.actd.extensions.timetravel;
 
 import com.google.protobuf.ByteString;
+import io.actd.extensions.doctor.MassDelete;
 import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.mvcc.MassDeletes;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.statemachine.history.RevisionTimes;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import java.util.List;
 
 /** Selects the mass deletes that an operator should know of. It costs a few lookups in the key index for each, and no I/O. */
-final class UndoableDeletes {
+public final class UndoableDeletes {
     /** A delete of fewer keys counts only if they were a tenth of the store. */
     private static final long MANY_KEYS = 1000;
 
-    private UndoableDeletes() {}
+    UndoableDeletes() {}
 
     /** Returns the deletes whose keys have not come back, oldest first. */
-    static List<MassDelete> of(State state, Permissions reader) {
+    public List<MassDelete> of(State state, Permissions reader) {
         var store = state.store();
         return state.table(MassDeletes.class).runs().stream()
                 .filter(run -> run.keys() >= Math.min(MANY_KEYS, (run.keys() + store.keyCount()) / 10))

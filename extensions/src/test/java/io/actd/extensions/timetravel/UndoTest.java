@@ -1,4 +1,4 @@
-package io.actd.statemachine.history;
+package io.actd.extensions.timetravel;
 
 import static io.actd.statemachine.StateMachineFixture.command;
 import static io.actd.statemachine.StateMachineFixture.errorOf;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /** Undo of the keys from {@code b} to {@code y}. */
 class UndoTest {
     @AutoClose
-    private final StateMachineFixture machine = new StateMachineFixture();
+    private final StateMachineFixture machine = new StateMachineFixture(new TimeTravelExtension());
 
     private long revision() {
         return machine.state().store().revision();
@@ -164,7 +164,7 @@ class UndoTest {
     @Test
     void physicalCompactionAtAnyStage_doesNotAffectTheResults() {
         var random = new SplittableRandom(2);
-        try (var lagging = new StateMachineFixture()) {
+        try (var lagging = new StateMachineFixture(new TimeTravelExtension())) {
             for (int i = 0; i < 1500; i++) {
                 var key = "" + (char) ('a' + random.nextInt(8));
                 long past = Math.max(1, revision() - random.nextInt(8));

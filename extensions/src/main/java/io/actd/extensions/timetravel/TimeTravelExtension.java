@@ -1,0 +1,67 @@
+package io.actd.extensions.timetravel;
+
+import io.actd.extensions.Extension;
+import io.actd.extensions.MemberSetup;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.mvcc.WriteListener;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.extension.ChangesRequest;
+import io.actd.protocol.extension.RevisionAtRequest;
+import io.actd.protocol.extension.UndoRequest;
+import io.actd.requests.Caller;
+import io.actd.requests.RpcMethod;
+import io.actd.statemachine.NamedBucket;
+import io.actd.statemachine.StateExtension;
+import io.actd.statemachine.Table;
+import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Operation;
+import java.util.List;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/** Serves {@code RevisionAt}, {@code Changes} and {@code Undo}, and provides {@link UndoableDeletes}. */
+public final class TimeTravelExtension implements Extension, StateExtension {
+    static final Bucket BUCKET = Bucket.EXTENSION_13;
+
+    @Override
+    public List<StateExtension> state() {
+        return List.of(this);
+    }
+
+    @Override
+    public NamedBucket bucket() {
+        return new NamedBucket(
+                BUCKET,
+                "revision_times",
+                NamedBucket.Content.DATA,
+                "the times of revisions: history can be read only by revision");
+    }
+
+    @Override
+    public Table load(Source source) {
+        var store = source.state().store();
+        return RevisionTimes.load(source.backend(), store.revision(), store.compactedRevision());
+    }
+
+    @Override
+    public WriteListener newWriteListener() {
+        return new MassDeletes();
+    }
+
+    @Override
+    public @Nullable Command decode(InternalRaftRequest entry) {
+        return entry.hasUndo() ? new Undo(entry.getUndo()) : null;
+    }
+
+    @Override
+    public void setUp(MemberSetup setup) {
+        setup.addMethod(RpcMethod.of("RevisionAt", RevisionAtRequest.getDefaultInstance(), RevisionAt::new));
+        setup.addMethod(RpcMethod.of("Changes", ChangesRequest.getDefaultInstance(), Changes::new));
+        setup.addMethod(RpcMethod.forCaller("Undo", UndoRequest.getDefaultInstance(), TimeTravelExtension::undo));
+        setup.provide(UndoableDeletes.class, new UndoableDeletes());
+    }
+
+    private static Operation undo(UndoRequest request, Caller caller) {
+        return request.getDryRun() ? new UndoPreview(request, caller.deadlineNanos()) : new Undo(request);
+    }
+}
