@@ -9,8 +9,8 @@ import io.actd.cli.common.CompletionCommand;
 import io.actd.cli.common.HelpCommand;
 import io.actd.cli.common.ManCommand;
 import io.actd.cli.common.VersionCommand;
-import io.actd.cli.rpc.RpcClient;
-import io.actd.cli.rpc.TlsOptions;
+import io.actd.node.rpc.RpcClient;
+import io.actd.node.rpc.TlsOptions;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -308,18 +308,10 @@ public final class Actdctl extends CommandGroup {
     }
 
     URI url(String endpoint) {
-        boolean plain = insecureTransport && cacert == null && cert == null && !skipVerify;
-        var text = endpoint.contains("://") || endpoint.startsWith("unix:")
-                ? endpoint
-                : (plain ? "http://" : "https://") + endpoint;
         try {
-            var url = URI.create(text);
-            if (!"unix".equals(url.getScheme()) && (url.getHost() == null || url.getPort() < 0)) {
-                throw CommandException.badArguments("endpoint \"" + endpoint + "\" is not HOST:PORT");
-            }
-            return url;
+            return RpcClient.endpoint(endpoint, insecureTransport && cacert == null && cert == null && !skipVerify);
         } catch (IllegalArgumentException e) {
-            throw CommandException.badArguments("endpoint \"" + endpoint + "\" is not HOST:PORT");
+            throw CommandException.badArguments(String.valueOf(e.getMessage()));
         }
     }
 }

@@ -4,8 +4,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandRunner;
-import io.actd.cli.rpc.RpcClient;
-import io.actd.cli.rpc.RpcException;
+import io.actd.node.rpc.RpcClient;
+import io.actd.node.rpc.RpcException;
+import io.actd.node.rpc.TlsOptions;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.ResponseHeader;
@@ -19,6 +20,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
@@ -28,6 +31,13 @@ import picocli.CommandLine.Spec;
 abstract class ClientCommand implements Callable<Integer> {
     private static final List<String> FORMATS = List.of("fields", "json", "protobuf", "simple", "table");
     private static final ByteString ZERO_BYTE = ByteString.copyFrom(new byte[] {0});
+
+    /** Commands report failures themselves. The field keeps the logger, and so its level, alive. */
+    private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
+
+    static {
+        GRPC_LOG.setLevel(Level.OFF);
+    }
 
     @Spec
     @Nullable
@@ -51,6 +61,8 @@ abstract class ClientCommand implements Callable<Integer> {
             throw explained(CommandException.ERROR, e);
         } catch (RpcClient.AuthenticationException e) {
             throw explained(2, e);
+        } catch (TlsOptions.KeyMismatchException e) {
+            throw explained(CommandException.BAD_ARGUMENTS, e);
         } catch (CommandException e) {
             throw explained(e.exitCode(), e);
         } catch (InterruptedException e) {

@@ -1,7 +1,7 @@
 package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandException;
-import io.actd.cli.rpc.RpcException;
+import io.actd.node.rpc.RpcException;
 import io.actd.protocol.api.DefragmentRequest;
 import io.actd.protocol.api.MaintenanceGrpc;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.actd.cli.actdctl;
 
-import io.actd.cli.rpc.RpcClient;
 import io.actd.extensions.doctor.Diagnosis;
 import io.actd.extensions.timeline.Observation;
+import io.actd.node.rpc.RpcClient;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.Member;

@@ -2,7 +2,7 @@ package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandGroup;
-import io.actd.cli.rpc.RpcException;
+import io.actd.node.rpc.RpcException;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;

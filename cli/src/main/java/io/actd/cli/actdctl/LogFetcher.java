@@ -1,8 +1,8 @@
 package io.actd.cli.actdctl;
 
-import io.actd.cli.rpc.RpcClient;
-import io.actd.cli.rpc.RpcException;
 import io.actd.extensions.backup.AppliedLog;
+import io.actd.node.rpc.RpcClient;
+import io.actd.node.rpc.RpcException;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.ReadLogResponse;

@@ -2,8 +2,8 @@ package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandException;
-import io.actd.cli.rpc.RpcClient;
-import io.actd.cli.rpc.TlsOptions;
+import io.actd.node.rpc.RpcClient;
+import io.actd.node.rpc.TlsOptions;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;
@@ -14,6 +14,7 @@ import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
+import io.actd.statemachine.kv.Range;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

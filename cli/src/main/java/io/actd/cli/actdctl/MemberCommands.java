@@ -2,7 +2,7 @@ package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.Table;
-import io.actd.cli.rpc.RpcClient;
+import io.actd.node.rpc.RpcClient;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.MemberAddRequest;

@@ -1,7 +1,7 @@
 package io.actd.cli.actdctl;
 
-import io.actd.cli.rpc.RpcClient;
-import io.actd.cli.rpc.RpcException;
+import io.actd.node.rpc.RpcClient;
+import io.actd.node.rpc.RpcException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.Member;
@@ -90,8 +90,7 @@ final class QuorumDiagnosis {
             return State.HAS_LEADER;
         } catch (RpcException e) {
             if (e.text().equals(EtcdError.NO_LEADER.text())) return State.NO_LEADER;
-            boolean answered = e.code() != RpcException.UNAVAILABLE && e.code() != RpcException.DEADLINE_EXCEEDED;
-            return answered ? State.HAS_LEADER : State.UNREACHABLE;
+            return e.isUnanswered() ? State.UNREACHABLE : State.HAS_LEADER;
         }
     }
 

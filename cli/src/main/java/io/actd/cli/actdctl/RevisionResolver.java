@@ -2,7 +2,7 @@ package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.PointInTime;
-import io.actd.cli.rpc.RpcException;
+import io.actd.node.rpc.RpcException;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.RevisionAtRequest;
 import java.time.Instant;

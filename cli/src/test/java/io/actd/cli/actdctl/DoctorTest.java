@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.cli.rpc.RpcClient;
-import io.actd.cli.rpc.TlsOptions;
 import io.actd.extensions.timeline.Timeline;
+import io.actd.node.rpc.RpcClient;
+import io.actd.node.rpc.TlsOptions;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.wal.WalFailpoints;
 import io.actd.protocol.api.KVGrpc;
@@ -47,7 +47,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -146,14 +145,13 @@ class DoctorTest {
                 "",
                 "");
         try (var client = new RpcClient(settings)) {
-            for (int first = 0; first < count; first += 200)
-                client.callAll(
-                        KVGrpc.getPutMethod(),
-                        IntStream.range(first, Math.min(count, first + 200))
-                                .mapToObj(i -> PutRequest.newBuilder()
-                                        .setKey(ByteString.copyFromUtf8("%s%05d".formatted(prefix, i)))
-                                        .build())
-                                .toList());
+            client.callMany(
+                    KVGrpc.getPutMethod(),
+                    i -> PutRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("%s%05d".formatted(prefix, i)))
+                            .build(),
+                    count,
+                    200);
         }
     }
 

@@ -1,11 +1,11 @@
 package io.actd.node.aot;
 
 import io.actd.node.Actd;
+import io.actd.node.rpc.RpcClient;
+import io.actd.node.rpc.TlsOptions;
 import io.actd.node.tls.SelfSignedCertificate;
 import io.actd.node.tls.TlsSettings;
 import io.actd.protocol.TlsException;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -16,6 +16,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -76,16 +77,20 @@ final class TrainingMember implements AutoCloseable {
         return name + "=" + peerUrl();
     }
 
-    TrainingClient connect() {
-        return new TrainingClient(HOST + ":" + clientPort, InsecureChannelCredentials.create(), deadline);
+    RpcClient connect() {
+        return connect("http", null);
     }
 
     /** Requires {@link #startProcess}. */
-    TrainingClient connectWithTls() throws IOException {
-        var credentials = TlsChannelCredentials.newBuilder()
-                .trustManager(keyFiles().certificate().toFile())
-                .build();
-        return new TrainingClient(HOST + ":" + clientPort, credentials, deadline);
+    RpcClient connectWithTls() throws IOException {
+        return connect("https", keyFiles().certificate());
+    }
+
+    private RpcClient connect(String scheme, @Nullable Path caFile) {
+        var endpoint = URI.create(scheme + "://" + HOST + ":" + clientPort);
+        var timeout = Duration.ofNanos(Math.max(1, deadline.nanosLeft()));
+        var tls = new TlsOptions(caFile, null, null, false);
+        return new RpcClient(new RpcClient.Settings(List.of(endpoint), tls, timeout, timeout, "", "", ""));
     }
 
     private TlsSettings.KeyFiles keyFiles() throws IOException {

@@ -1,6 +1,13 @@
 package io.actd.node.aot;
 
 import io.actd.node.log.Logging;
+import io.actd.node.rpc.RpcClient;
+import io.actd.protocol.api.ClusterGrpc;
+import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.MemberRemoveRequest;
+import io.actd.protocol.api.MoveLeaderRequest;
+import io.actd.protocol.api.StatusRequest;
+import io.actd.protocol.api.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,8 +64,7 @@ public final class TrainingRun {
         System.exit(0);
     }
 
-    private static void run(TrainingMember trained, List<TrainingMember> peers)
-            throws IOException, InterruptedException {
+    private static void run(TrainingMember trained, List<TrainingMember> peers) throws IOException {
         try (var client = trained.connect();
                 var second = peers.get(0).connect();
                 var third = peers.get(1).connect();
@@ -76,20 +82,30 @@ public final class TrainingRun {
 
             System.out.println("training a single member");
             elect(client, members);
-            client.removeMember(third.status().getHeader().getMemberId());
-            client.removeMember(second.status().getHeader().getMemberId());
+            for (var peer : List.of(third, second)) {
+                var remove = MemberRemoveRequest.newBuilder()
+                        .setID(status(peer).getHeader().getMemberId());
+                client.call(ClusterGrpc.getMemberRemoveMethod(), remove.build());
+            }
             startNanos = System.nanoTime();
             while (System.nanoTime() - startNanos < DURATION.toNanos() / 2) workload.runRound(client);
             System.out.println("writing the cache");
         }
     }
 
-    private static void elect(TrainingClient leader, List<TrainingClient> members) throws InterruptedException {
-        long id = leader.status().getHeader().getMemberId();
+    private static void elect(RpcClient leader, List<RpcClient> members) {
+        long id = status(leader).getHeader().getMemberId();
         for (var member : members) {
-            var status = member.status();
+            var status = status(member);
             if (status.getLeader() != id
-                    && status.getLeader() == status.getHeader().getMemberId()) member.moveLeader(id);
+                    && status.getLeader() == status.getHeader().getMemberId())
+                member.call(
+                        MaintenanceGrpc.getMoveLeaderMethod(),
+                        MoveLeaderRequest.newBuilder().setTargetID(id).build());
         }
+    }
+
+    private static StatusResponse status(RpcClient member) {
+        return member.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
     }
 }

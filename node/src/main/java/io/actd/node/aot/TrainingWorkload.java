@@ -1,6 +1,9 @@
 package io.actd.node.aot;
 
 import com.google.protobuf.ByteString;
+import io.actd.node.rpc.RpcClient;
+import io.actd.node.rpc.RpcException;
+import io.actd.node.rpc.RpcStream;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -13,10 +16,17 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchProgressRequest;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.api.WatchResponse;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests of a Kubernetes API server and of clients with small values. Each short round has all kinds, because the JVM stops
@@ -29,33 +39,62 @@ final class TrainingWorkload {
     private static final String OBJECTS_END = "objects0";
 
     private final TrainingMember member;
-    private final TrainingClient client;
-    private final TrainingClient tls;
+    private final RpcClient client;
+    private final RpcClient tls;
     private final ByteString object;
-    private final Runnable requestProgress;
+    private final RpcStream<WatchRequest, WatchResponse> watch;
 
-    TrainingWorkload(TrainingMember member, TrainingClient client, TrainingClient tls) {
+    TrainingWorkload(TrainingMember member, RpcClient client, RpcClient tls) {
         this.member = member;
         this.client = client;
         this.tls = tls;
         var bytes = new byte[4096];
         new SplittableRandom(0).nextBytes(bytes);
         this.object = ByteString.copyFrom(bytes);
-        this.requestProgress = client.watch(OBJECTS, OBJECTS_END);
+        this.watch = watchObjects(client, 0);
+        Thread.ofPlatform().daemon().start(() -> {
+            try {
+                while (watch.next(Long.MAX_VALUE) != null) {}
+            } catch (RpcException e) {
+                // the client was closed
+            }
+        });
+    }
+
+    private static RpcStream<WatchRequest, WatchResponse> watchObjects(RpcClient via, long startRevision) {
+        var create = WatchCreateRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(OBJECTS))
+                .setRangeEnd(ByteString.copyFromUtf8(OBJECTS_END))
+                .setPrevKv(startRevision == 0)
+                .setStartRevision(startRevision);
+        var stream = via.stream(WatchGrpc.getWatchMethod());
+        stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
+        return stream;
+    }
+
+    /** Returns the next response of a stream, or null after the last one. */
+    private <R> @Nullable R next(RpcStream<?, R> stream) {
+        return stream.next(client.settings().callTimeout().toNanos());
     }
 
     /** @param peer writes through another member, if there is one */
-    void runRound(TrainingClient peer) throws IOException, InterruptedException {
-        peer.call(KVGrpc.getPutMethod(), this::put, KEYS, IN_FLIGHT);
-        client.call(KVGrpc.getPutMethod(), this::put, KEYS, KEYS);
-        long revision =
-                client.call(KVGrpc.getPutMethod(), this::put, 8, 1).getHeader().getRevision();
-        client.call(KVGrpc.getRangeMethod(), number -> range(smallKey(number)), KEYS, IN_FLIGHT);
+    void runRound(RpcClient peer) throws IOException {
+        peer.callMany(KVGrpc.getPutMethod(), this::put, KEYS, IN_FLIGHT);
+        client.callMany(KVGrpc.getPutMethod(), this::put, KEYS, KEYS);
+        long revision = client.callMany(KVGrpc.getPutMethod(), this::put, 8, 1)
+                .getHeader()
+                .getRevision();
+        client.callMany(KVGrpc.getRangeMethod(), number -> range(smallKey(number)), KEYS, IN_FLIGHT);
         updateAndList(client, KEYS);
         updateAndList(tls, KEYS / 4);
-        requestProgress.run();
+        watch.send(
+                WatchRequest.newBuilder()
+                        .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                        .build(),
+                false);
         try (var late = member.connect()) {
-            late.watchHistory(OBJECTS, OBJECTS_END, revision);
+            var history = watchObjects(late, revision);
+            while (Objects.requireNonNull(next(history)).getEventsCount() == 0) {}
         }
         useLease();
         client.call(
@@ -69,7 +108,7 @@ final class TrainingWorkload {
         member.fetch("/health", "");
     }
 
-    private void updateAndList(TrainingClient via, int count) throws InterruptedException {
+    private void updateAndList(RpcClient via, int count) {
         var list = range(ByteString.copyFromUtf8(OBJECTS)).toBuilder()
                 .setRangeEnd(ByteString.copyFromUtf8(OBJECTS_END))
                 .setLimit(count);
@@ -77,18 +116,22 @@ final class TrainingWorkload {
         var revisions = new HashMap<ByteString, Long>();
         listed.getKvsList().forEach(kv -> revisions.put(kv.getKey(), kv.getModRevision()));
         // The last update conflicts with the first.
-        via.call(KVGrpc.getTxnMethod(), number -> update(objectKey(number % count), revisions), count + 1, IN_FLIGHT);
-        via.call(KVGrpc.getRangeMethod(), number -> range(objectKey(number)), count / 4, IN_FLIGHT);
-        via.stream(list.build());
+        via.callMany(
+                KVGrpc.getTxnMethod(), number -> update(objectKey(number % count), revisions), count + 1, IN_FLIGHT);
+        via.callMany(KVGrpc.getRangeMethod(), number -> range(objectKey(number)), count / 4, IN_FLIGHT);
+        try (var chunks = via.stream(KVGrpc.getRangeStreamMethod())) {
+            chunks.send(list.build(), true);
+            while (next(chunks) != null) {}
+        }
         list.setRevision(listed.getHeader().getRevision()).setLimit(count / 2);
-        via.call(
+        via.callMany(
                 KVGrpc.getRangeMethod(),
                 number -> list.setKey(objectKey(number)).build(),
                 4,
                 2);
     }
 
-    private void useLease() throws InterruptedException {
+    private void useLease() {
         long id = client.call(
                         LeaseGrpc.getLeaseGrantMethod(),
                         LeaseGrantRequest.newBuilder().setTTL(60).build())

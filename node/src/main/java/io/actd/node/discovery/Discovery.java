@@ -1,11 +1,17 @@
 package io.actd.node.discovery;
 
+import com.google.protobuf.ByteString;
 import io.actd.extensions.BadValueException;
 import io.actd.extensions.Url;
 import io.actd.node.config.DiscoveryFlags;
+import io.actd.node.rpc.RpcClient;
+import io.actd.node.rpc.RpcException;
 import io.actd.persistence.identity.MemberIds;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.mvcc.KeyValue;
-import io.grpc.StatusRuntimeException;
+import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -25,19 +31,15 @@ public final class Discovery {
     private static final long POLL_MILLIS = 500;
     private static final long MAX_BACKOFF_MILLIS = 32_000;
 
-    private interface Step<T> {
-        T run() throws DiscoveryException;
-    }
-
     private final DiscoveryFlags flags;
-    private final DiscoveryClient client;
     private final String prefix;
     private final String ownKey;
     private final String self;
+    private RpcClient.Settings settings;
 
-    private Discovery(DiscoveryFlags flags, DiscoveryClient client, String name, List<Url> own) {
+    private Discovery(DiscoveryFlags flags, String name, List<Url> own) {
         this.flags = flags;
-        this.client = client;
+        this.settings = flags.client();
         this.prefix = "/_etcd/registry/" + flags.token();
         var urls = own.stream().map(Url::text).toList();
         this.ownKey = prefix + "/members/" + MemberIds.hex(MemberIds.initial(urls, flags.token()));
@@ -53,20 +55,20 @@ public final class Discovery {
     public static Map<String, List<Url>> initialMembers(DiscoveryFlags flags, String name, List<Url> own)
             throws DiscoveryException {
         log.info("Bootstrapping cluster using v3 discovery.");
-        try (var client = new DiscoveryClient(flags)) {
-            return new Discovery(flags, client, name, own).join();
+        try {
+            flags.client().tls().context(); // a missing file must not be retried
+            return new Discovery(flags, name, own).join();
         } catch (IOException | IllegalArgumentException e) {
             throw new DiscoveryException(String.valueOf(e.getMessage()), e);
         }
     }
 
     private Map<String, List<Url>> join() throws DiscoveryException {
-        int size = withRetries(this::size);
+        int size = size();
         initialMembers(size); // throws before anything is written if the cluster is full
-        withRetries(() -> {
-            client.put(ownKey, self);
-            return true;
-        });
+        var put =
+                PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(ownKey)).setValue(ByteString.copyFromUtf8(self));
+        call(KVGrpc.getPutMethod(), put.build());
         log.atInfo()
                 .addKeyValue("memberKey", ownKey)
                 .addKeyValue("memberInfo", self)
@@ -88,13 +90,11 @@ public final class Discovery {
     }
 
     private int size() throws DiscoveryException {
-        var key = prefix + "/_config/size";
-        var sizeKv = client.list(key).stream()
-                .filter(kv -> kv.getKey().toStringUtf8().equals(key))
-                .findFirst();
+        var request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(prefix + "/_config/size"));
+        var sizeKv = call(KVGrpc.getRangeMethod(), request.build()).getKvsList();
         if (sizeKv.isEmpty()) throw new DiscoveryException("discovery: size key not found");
         try {
-            int size = Integer.parseInt(sizeKv.get().getValue().toStringUtf8());
+            int size = Integer.parseInt(sizeKv.getFirst().getValue().toStringUtf8());
             if (size > 0) return size;
         } catch (NumberFormatException e) {
             // reported below
@@ -104,7 +104,12 @@ public final class Discovery {
 
     /** Returns the first {@code size} members at most, in order of registration. */
     private List<KeyValue> initialMembers(int size) throws DiscoveryException {
-        var all = withRetries(() -> client.list(prefix + "/members/"));
+        var request = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(prefix + "/members/"))
+                .setRangeEnd(ByteString.copyFromUtf8(prefix + "/members0"))
+                .setSortTarget(RangeRequest.SortTarget.CREATE)
+                .setSortOrder(RangeRequest.SortOrder.ASCEND);
+        var all = call(KVGrpc.getRangeMethod(), request.build()).getKvsList();
         var first = all.subList(0, Math.min(size, all.size()));
         boolean isIncluded =
                 first.stream().anyMatch(kv -> kv.getKey().toStringUtf8().equals(ownKey));
@@ -131,17 +136,21 @@ public final class Discovery {
         }
     }
 
-    /** Retries the step with exponential backoff until the discovery service responds. */
-    private <T> T withRetries(Step<T> step) throws DiscoveryException {
+    /** Retries with exponential backoff until the discovery cluster responds. Each attempt logs in, so no token can expire. */
+    private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws DiscoveryException {
         for (long pause = 1000; ; pause = Math.min(2 * pause, MAX_BACKOFF_MILLIS)) {
-            try {
-                return step.run();
-            } catch (StatusRuntimeException e) {
-                if (!DiscoveryClient.isRetryable(e))
-                    throw new DiscoveryException("discovery: " + e.getStatus().getDescription(), e);
+            try (var client = new RpcClient(settings)) {
+                return client.call(method, request);
+            } catch (RpcException | RpcClient.AuthenticationException e) {
+                var failure = e instanceof RpcException ? e : e.getCause();
+                if (!(failure instanceof RpcException rpc && rpc.isUnanswered()))
+                    throw new DiscoveryException("discovery: " + e.getMessage(), e);
+                settings = settings.rotated();
+                // The client's advice names the flags of actdctl, such as --cacert.
+                var error = rpc.text().replace(" --", " --discovery-");
                 log.atWarn()
-                        .addKeyValue("discovery-endpoints", flags.endpoints())
-                        .addKeyValue("error", e.getMessage())
+                        .addKeyValue("discovery-endpoints", flags.client().endpoints())
+                        .addKeyValue("error", error)
                         .addKeyValue("retry-after-ms", pause)
                         .log("discovery service is unavailable; retrying");
                 pause(pause);

@@ -1,4 +1,4 @@
-package io.actd.cli.rpc;
+package io.actd.node.rpc;
 
 import com.google.common.base.Throwables;
 import io.actd.protocol.api.AuthGrpc;
@@ -11,10 +11,13 @@ import io.grpc.MethodDescriptor;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.IntFunction;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +87,23 @@ public final class RpcClient implements AutoCloseable {
         this.token = settings.token.isEmpty() ? null : settings.token;
     }
 
+    /**
+     * Returns the URL of an endpoint that a user has given as a URL or as {@code HOST:PORT}.
+     *
+     * @param plain whether an endpoint without a scheme uses plaintext instead of TLS
+     * @throws IllegalArgumentException if it has neither form
+     */
+    public static URI endpoint(String text, boolean plain) {
+        boolean hasScheme = text.contains("://") || text.startsWith("unix:");
+        try {
+            var url = new URI(hasScheme ? text : (plain ? "http://" : "https://") + text);
+            if ("unix".equals(url.getScheme()) || (url.getHost() != null && url.getPort() >= 0)) return url;
+        } catch (URISyntaxException e) {
+            // reported below
+        }
+        throw new IllegalArgumentException("endpoint \"" + text + "\" is not HOST:PORT");
+    }
+
     /** Returns the settings, e.g. to open a second connection. */
     public Settings settings() {
         return settings;
@@ -107,31 +127,33 @@ public final class RpcClient implements AutoCloseable {
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout, String... headers) {
         try (var stream = open(method, timeout, headers)) {
             stream.send(request, true);
-            long nanos = timeout.isZero() ? Long.MAX_VALUE : timeout.toNanos();
-            var response = stream.next(nanos);
-            if (response == null) throw new RpcException(RpcException.UNKNOWN, "no response");
-            stream.next(nanos);
-            return response;
+            return response(stream, timeout);
         }
     }
 
-    /** Sends all requests concurrently, and returns the responses in request order. */
-    public <Q, R> List<R> callAll(MethodDescriptor<Q, R> method, List<Q> requests) {
-        var streams = new ArrayList<RpcStream<Q, R>>();
-        var all = new ArrayList<R>();
+    private static <R> R response(RpcStream<?, R> stream, Duration timeout) {
+        long nanos = timeout.isZero() ? Long.MAX_VALUE : timeout.toNanos();
+        var response = stream.next(nanos);
+        if (response == null) throw new RpcException(RpcException.UNKNOWN, "no response");
+        stream.next(nanos);
+        return response;
+    }
+
+    /** Sends {@code count} requests, {@code inFlight} at a time. Waits for all responses, and returns the last one. */
+    public <Q, R> R callMany(MethodDescriptor<Q, R> method, IntFunction<Q> request, int count, int inFlight) {
+        var running = new ArrayDeque<RpcStream<Q, R>>();
         try {
-            for (var request : requests) {
-                var stream = open(method, settings.callTimeout);
-                streams.add(stream);
-                stream.send(request, true);
+            for (int sent = 0; ; ) {
+                while (sent < count && running.size() < inFlight) {
+                    running.add(open(method, settings.callTimeout));
+                    running.getLast().send(request.apply(sent++), true);
+                }
+                var response = response(running.getFirst(), settings.callTimeout);
+                running.removeFirst();
+                if (sent == count && running.isEmpty()) return response;
             }
-            for (var stream : streams) {
-                var response = stream.next(settings.callTimeout.toNanos());
-                if (response != null) all.add(response);
-            }
-            return all;
         } finally {
-            streams.forEach(RpcStream::close);
+            running.forEach(RpcStream::close);
         }
     }
 
@@ -183,14 +205,14 @@ public final class RpcClient implements AutoCloseable {
         } catch (RpcException e) {
             if (forStatus && e.code() == RpcException.UNIMPLEMENTED) login(false);
             else if (!e.text().equals("etcdserver: authentication is not enabled"))
-                throw new AuthenticationException(e.text());
+                throw new AuthenticationException(e);
         }
     }
 
     /** Thrown if authentication fails, e.g. because of a wrong password. */
     public static final class AuthenticationException extends RuntimeException {
-        AuthenticationException(String text) {
-            super(text, null, false, false);
+        AuthenticationException(RpcException cause) {
+            super(cause.text(), cause, false, false);
         }
     }
 
@@ -217,9 +239,7 @@ public final class RpcClient implements AutoCloseable {
                             repeated,
                             settings.dialTimeout.plus(extra).toNanos());
                 } catch (IOException e) {
-                    // A member that serves only the status closes all other connections. It is asked last, because it
-                    // knows
-                    // least.
+                    // A member that serves only the status closes other connections. It knows least, so it is last.
                     if (statusOnly && !repeated && e instanceof EOFException) attempts.add(endpoint);
                     reason = "cannot reach " + endpoint + ": " + e.getMessage();
                     // Netty wraps an alert that arrives after the client's part of the handshake.

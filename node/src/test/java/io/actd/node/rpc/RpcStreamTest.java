@@ -1,4 +1,4 @@
-package io.actd.cli.rpc;
+package io.actd.node.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;

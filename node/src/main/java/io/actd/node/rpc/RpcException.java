@@ -1,4 +1,4 @@
-package io.actd.cli.rpc;
+package io.actd.node.rpc;
 
 import io.actd.protocol.TlsErrors;
 import io.grpc.Status;
@@ -48,6 +48,11 @@ public final class RpcException extends RuntimeException {
         if (cause instanceof ConnectException)
             return "connection refused; is the server running, and is --endpoints right?";
         return TLS_ERRORS.explain(cause).orElse(text);
+    }
+
+    /** Returns whether the server has not answered, so that a retry may succeed later or at another endpoint. */
+    public boolean isUnanswered() {
+        return code == UNAVAILABLE || code == DEADLINE_EXCEEDED;
     }
 
     /** Returns the numeric gRPC status code. */

@@ -1,4 +1,4 @@
-package io.actd.cli.rpc;
+package io.actd.node.rpc;
 
 import io.actd.protocol.Pushback;
 import io.grpc.CallOptions;

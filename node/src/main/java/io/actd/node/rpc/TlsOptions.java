@@ -1,6 +1,5 @@
-package io.actd.cli.rpc;
+package io.actd.node.rpc;
 
-import io.actd.cli.common.CommandException;
 import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsErrors;
@@ -26,7 +25,19 @@ public record TlsOptions(
         @Nullable Path certificate,
         @Nullable Path key,
         boolean skipVerify) {
-    SslContext context() throws IOException {
+    /** Thrown if the private key does not belong to the certificate. */
+    public static final class KeyMismatchException extends IllegalArgumentException {
+        KeyMismatchException(Path key, Path certificate) {
+            super(TlsErrors.keyMismatch(key, certificate));
+        }
+    }
+
+    /**
+     * Reads the files. It uses the JDK's TLS, because BoringSSL supports fewer types of keys.
+     *
+     * @throws IOException if a file is missing or malformed
+     */
+    public SslContext context() throws IOException {
         var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
         try {
             if (skipVerify) builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
@@ -35,7 +46,7 @@ public record TlsOptions(
                 var chain = Pem.certificates(certificate);
                 var own = Pem.privateKey(key);
                 if (!Pem.isMatchingPair(own, chain.getFirst().getPublicKey())) {
-                    throw CommandException.badArguments(TlsErrors.keyMismatch(key, certificate));
+                    throw new KeyMismatchException(key, certificate);
                 }
                 builder.keyManager(own, chain);
             }

@@ -1,10 +1,9 @@
-package io.actd.cli.rpc;
+package io.actd.node.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.actd.cli.common.CommandException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +50,7 @@ class TlsOptionsTest {
             var other =
                     KeyPairGenerator.getInstance(algorithm).generateKeyPair().getPrivate();
             var tls = tls(Base64.getMimeEncoder().encodeToString(other.getEncoded()));
-            var failure = assertThrows(CommandException.class, tls::context);
+            var failure = assertThrows(TlsOptions.KeyMismatchException.class, tls::context);
             assertEquals(
                     "tls: private key does not match public key: " + directory.resolve("client.key")
                             + " does not belong to " + directory.resolve("client.crt"),

@@ -1,4 +1,4 @@
-package io.actd.cli.rpc;
+package io.actd.node.rpc;
 
 import io.actd.protocol.StatusPreface;
 import io.actd.protocol.TlsErrors;
@@ -22,20 +22,11 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 
 /** Opens gRPC channels to {@code http://host:port}, {@code https://host:port} and {@code unix://path}. */
 final class Channels {
     /** Bounds the unread responses of a call. */
     private static final int WINDOW_BYTES = 8 << 20;
-
-    /** Commands report failures themselves. The field keeps the logger, and so its level, alive. */
-    private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
-
-    static {
-        GRPC_LOG.setLevel(Level.OFF);
-    }
 
     private static final EventLoopGroup EVENT_LOOP = new MultiThreadIoEventLoopGroup(
             1, Thread.ofPlatform().daemon().name("grpc").factory(), NioIoHandler.newFactory());
