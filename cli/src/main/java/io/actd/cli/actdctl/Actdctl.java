@@ -78,11 +78,8 @@ public final class Actdctl extends CommandGroup {
         COMMANDS.put("move-leader", MoveLeaderCommand::new);
         COMMANDS.put("alarm", AlarmCommands::new);
         COMMANDS.put("defrag", DefragCommand::new);
-        COMMANDS.put("downgrade", DowngradeCommands::new);
         COMMANDS.put("snapshot", SnapshotCommands::new);
         COMMANDS.put("backup", BackupCommands::new);
-        COMMANDS.put("make-mirror", MakeMirrorCommand::new);
-        COMMANDS.put("check", CheckCommands::new);
         COMMANDS.put("auth", AuthCommands::new);
         COMMANDS.put("user", UserCommands::new);
         COMMANDS.put("role", RoleCommands::new);

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {OfflineSnapshotCommands.Status.class, OfflineSnapshotCommands.Restore.class})
 final class OfflineSnapshotCommands extends CommandGroup {
-    static Path onlyFile(String command, List<Path> files) {
+    private static Path onlyFile(String command, List<Path> files) {
         if (files.size() != 1) throw CommandException.badArguments(command + " requires exactly one argument");
         return files.getFirst();
     }

@@ -9,6 +9,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -18,6 +19,14 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Runs a command with the exit status and error texts of etcd's tools, which scripts expect. */
 public final class CommandRunner {
+    /** What to do instead of the commands that only etcd's tools have. */
+    private static final Map<String, String> ALTERNATIVES = Map.of(
+            "actdctl check", "Use \"etcdctl check\", which works with actd.",
+            "actdctl downgrade", "Use \"etcdctl downgrade\", which works with actd.",
+            "actdctl make-mirror", "Use \"etcdctl make-mirror\", which works with actd.",
+            "actdutl hashkv", "Use \"etcdutl hashkv\" on a copy of the snapshot.",
+            "actdutl migrate", "The files of actd need no migration. To move to etcd, use \"actdutl export\".");
+
     private CommandRunner() {}
 
     /** Runs a command, and returns its exit status. */
@@ -76,7 +85,9 @@ public final class CommandRunner {
                 && !unmatched.getUnmatched().isEmpty()) {
             var first = unmatched.getUnmatched().getFirst();
             if (!first.startsWith("-")) {
-                return "unknown command \"" + first + "\" for \"" + name + "\"" + Suggestions.text(first, subcommands);
+                var alternative = ALTERNATIVES.get(name + " " + first);
+                return "unknown command \"" + first + "\" for \"" + name + "\""
+                        + (alternative == null ? Suggestions.text(first, subcommands) : "\n" + alternative);
             }
             var flag = first.replaceFirst("=.*", "");
             var flags = failure.getCommandLine().getCommandSpec().optionsMap().keySet().stream()

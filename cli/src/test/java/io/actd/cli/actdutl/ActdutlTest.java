@@ -275,10 +275,7 @@ class ActdutlTest {
         var unused = Files.write(blobs.resolve("00000000000000ff.blob"), new byte[2000]);
         assertTrue(run("defrag", "--data-dir", dataDir).err.startsWith("defragmented " + dataDir + ": "));
         assertFalse(Files.exists(unused));
-        assertEquals(0, run("migrate", "--data-dir", dataDir, "--target-version", "3.7").exitCode);
-        assertFails(
-                1, "the files of actd are the same", run("migrate", "--data-dir", dataDir, "--target-version", "3.6"));
-        assertFails(1, "wrong target version", run("migrate", "--data-dir", dataDir, "--target-version", "x"));
+        assertTrue(run("migrate", "--data-dir", dataDir).err.contains("need no migration"));
         assertFails(1, directory.resolve("member/wal") + " does not exist", run("defrag", "--data-dir", directory));
     }
 
