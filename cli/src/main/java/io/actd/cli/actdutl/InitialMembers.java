@@ -1,6 +1,8 @@
 package io.actd.cli.actdutl;
 
 import io.actd.cli.common.CommandException;
+import io.actd.extensions.BadValueException;
+import io.actd.extensions.Url;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.EmptyBackend;
 import io.actd.persistence.identity.MarkerFile;
@@ -11,12 +13,9 @@ import io.actd.raft.Entry;
 import io.actd.raft.Payload;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.cluster.ConfChanges;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -29,7 +28,14 @@ record InitialMembers(long self, long clusterId, List<Member> members) {
     static final long TERM = 1;
 
     static InitialMembers of(String name, String initialCluster, String token, String advertised) {
-        var urls = parse(initialCluster);
+        var urls = new TreeMap<String, List<String>>();
+        List<String> advertisedUrls;
+        try {
+            Url.parseMap(initialCluster).forEach((member, peerUrls) -> urls.put(member, texts(peerUrls)));
+            advertisedUrls = texts(Url.parseList(advertised));
+        } catch (BadValueException e) {
+            throw CommandException.error(String.valueOf(e.getMessage()));
+        }
         var own = urls.get(name);
         if (own == null) {
             throw CommandException.error(
@@ -42,9 +48,7 @@ record InitialMembers(long self, long clusterId, List<Member> members) {
                     throw CommandException.error("initial cluster " + initialCluster + " has duplicate url");
             }
         }
-        var advertisedUrls =
-                List.of(advertised.split(",")).stream().map(InitialMembers::url).toList();
-        if (!new HashSet<>(advertisedUrls).equals(new HashSet<>(own))) {
+        if (!advertisedUrls.equals(own)) {
             throw CommandException.error("--initial-cluster has " + name + "=" + String.join("," + name + "=", own)
                     + " but missing from --initial-advertise-peer-urls=" + String.join(",", advertisedUrls));
         }
@@ -61,34 +65,8 @@ record InitialMembers(long self, long clusterId, List<Member> members) {
                 members);
     }
 
-    /** Parses {@code name=url,name=url}; a name is repeated for each of its URLs. */
-    private static Map<String, List<String>> parse(String initialCluster) {
-        var urls = new TreeMap<String, List<String>>();
-        for (var entry : initialCluster.split(",")) {
-            int at = entry.indexOf('=');
-            if (at < 0) throw CommandException.error("--initial-cluster: \"" + entry + "\" is not NAME=URL");
-            urls.computeIfAbsent(entry.substring(0, at).strip(), name -> new ArrayList<>())
-                    .add(url(entry.substring(at + 1)));
-        }
-        urls.values().forEach(peerUrls -> peerUrls.sort(null));
-        return urls;
-    }
-
-    private static String url(String text) {
-        try {
-            var url = new URI(text.strip());
-            boolean known = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
-            if (!known) throw CommandException.error("URL scheme must be http or https: " + text);
-            if (url.getHost() == null || url.getPort() < 0) {
-                throw CommandException.error("URL address does not have the form \"host:port\": " + text);
-            }
-            if (url.getPath() != null && !url.getPath().isEmpty()) {
-                throw CommandException.error("URL must not contain a path: " + text);
-            }
-            return url.toString();
-        } catch (URISyntaxException e) {
-            throw CommandException.error("--initial-cluster: " + e.getMessage());
-        }
+    private static List<String> texts(List<Url> urls) {
+        return urls.stream().map(Url::text).sorted().toList();
     }
 
     /** Returns the marker that the first start compares with its flags. */

@@ -1,5 +1,6 @@
 package io.actd.cli.actdutl;
 
+import com.google.common.hash.Hashing;
 import io.actd.cli.common.Table;
 import io.actd.persistence.mvcc.RevisionRecords;
 import io.actd.protocol.ByteSizes;
@@ -7,13 +8,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
+import org.agrona.collections.LongHashSet;
 
 /** The output of {@code snapshot status} (spec FM-74). */
 record SnapshotStatus(long hash, long revision, int keys, long sizeBytes, String version) {
     static SnapshotStatus of(Path path) throws IOException {
         try (var store = StoreFile.open(path)) {
             var crc = new CRC32C();
-            var keys = new DistinctKeyCounter();
+            // Keys are counted by their 64-bit hashes. A collision is unlikely even among a billion keys.
+            var keys = new LongHashSet();
             var revision = new long[1];
             var version = new String[] {""};
             // The hash also covers buckets that are empty or unknown to actd.
@@ -26,8 +29,11 @@ record SnapshotStatus(long hash, long revision, int keys, long sizeBytes, String
                     crc.update(value);
                     if (revisions) {
                         revision[0] = RevisionRecords.main(key);
-                        if (RevisionRecords.isTombstone(key)) keys.remove(RevisionRecords.userKey(value));
-                        else keys.add(RevisionRecords.userKey(value));
+                        long hash = Hashing.farmHashFingerprint64()
+                                .hashBytes(RevisionRecords.userKey(value))
+                                .asLong();
+                        if (RevisionRecords.isTombstone(key)) keys.remove(hash);
+                        else keys.add(hash);
                     } else if (meta && new String(key, StandardCharsets.UTF_8).equals("storageVersion")) {
                         version[0] = new String(value, StandardCharsets.UTF_8);
                     }
