@@ -31,7 +31,7 @@ final class FaultCounters {
             this.row = row;
         }
 
-        /** The row of {@code docs/design/test-results.md} that counts it. */
+        /** The row of the totals of {@code testing/soak} that counts it. */
         String row() {
             return row;
         }

@@ -163,7 +163,7 @@ public final class Load {
         return quotaWriters.stream().flatMap(QuotaWriter::readings).toList();
     }
 
-    /** How often the clients have used actd's extensions, by the rows of {@code docs/design/test-results.md}. */
+    /** How often the clients have used actd's extensions, by the rows of the totals of {@code testing/soak}. */
     public Map<String, Long> extensionCounts() {
         var counts = new TreeMap<>(ExtensionCounts.of(recorder.ofThisTest()).rows());
         counts.put("quota usages checked", (long) usages().size());

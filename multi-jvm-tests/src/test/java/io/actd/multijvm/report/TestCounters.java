@@ -6,13 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Counts test runs and faults for {@code docs/design/test-results.md}. Each line of {@code target/counts} is a name, a tab and a number. */
+/** Counts test runs and faults for the totals of {@code testing/soak}. Each line of {@code target/counts} is a name, a tab and a number. */
 public final class TestCounters {
     private static final Path FILE = Path.of("target", "counts");
 
     private TestCounters() {}
 
-    /** Adds a number to a row of {@code docs/design/test-results.md}. */
+    /** Adds a number to a row of the totals of {@code testing/soak}. */
     public static synchronized void add(String what, long times) {
         try {
             Files.createDirectories(FILE.getParent());

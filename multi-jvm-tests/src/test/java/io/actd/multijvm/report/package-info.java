@@ -1,4 +1,4 @@
-/** The counts that tests collect for {@code docs/design/test-results.md}. */
+/** The counts that tests collect for the totals of {@code testing/soak}. */
 @NullMarked
 package io.actd.multijvm.report;
 

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Runs the multi-JVM tests in rounds, and adds their counts to the {@link SoakReport}.
+ * Runs the multi-JVM tests in rounds, and adds their counts to the {@link Totals}.
  *
  * <p>A failed round keeps its output and the logs of its servers in {@code multi-jvm-tests/target/soak/SEED}.
  */
@@ -49,27 +49,12 @@ final class RealProcesses {
 
     private static final int MAX_KILLS_SCALE = 4;
 
-    private final Path project;
-    private final Path target;
-    private final SoakReport report;
-    private final String maven;
-    private final Duration timeout;
+    private final Path target = Path.of("multi-jvm-tests", "target");
+    private final Totals totals;
 
-    /** @param project the project's directory */
-    RealProcesses(Path project, SoakReport report) {
-        this(project, report, "mvn", COMMAND_TIMEOUT);
-    }
-
-    /**
-     * @param maven the program that runs a round
-     * @param timeout the maximum time for a command
-     */
-    RealProcesses(Path project, SoakReport report, String maven, Duration timeout) {
-        this.maven = maven;
-        this.project = project;
-        this.timeout = timeout;
-        this.target = project.resolve("multi-jvm-tests").resolve("target");
-        this.report = report;
+    /** The working directory must be that of the project. */
+    RealProcesses(Totals totals) {
+        this.totals = totals;
     }
 
     /** Packages actd, then runs rounds of the matching tests for that time; returns true if nothing failed. */
@@ -100,7 +85,7 @@ final class RealProcesses {
         return ok;
     }
 
-    /** Runs rounds of {@code RepeatedKillsIT} until the report has this many kills, or a round adds none; returns true if nothing failed. */
+    /** Runs rounds of {@code RepeatedKillsIT} until there have been this many kills, or a round adds none; returns true if nothing failed. */
     boolean killUntil(long total, long firstSeed) throws IOException {
         boolean ok = true;
         for (long seed = firstSeed; kills() < total; seed++) {
@@ -112,9 +97,8 @@ final class RealProcesses {
         return ok;
     }
 
-    /** The number of kills in the report. */
-    long kills() throws IOException {
-        return report.total(SoakReport.Environment.REAL_PROCESSES, SoakReport.KILLED);
+    private long kills() {
+        return totals.get(Totals.KILLED);
     }
 
     private static Optional<Round> next(Rounds rounds, long endNanos) {
@@ -124,8 +108,8 @@ final class RealProcesses {
     /**
      * Returns the names of all multi-JVM tests, including those that {@code ./check} skips.
      */
-    List<String> testNames() throws IOException {
-        try (var files = Files.walk(project.resolve("multi-jvm-tests/src/test/java"))) {
+    private static List<String> testNames() throws IOException {
+        try (var files = Files.walk(Path.of("multi-jvm-tests/src/test/java"))) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith("IT.java"))
                     .map(name -> name.substring(0, name.length() - ".java".length()))
@@ -149,17 +133,17 @@ final class RealProcesses {
         return ok;
     }
 
-    /** Runs one round, and adds its counts to the report; returns true if nothing failed. */
-    boolean run(Round round) throws IOException {
+    /** Runs one round, and adds its counts to the totals; returns true if nothing failed. */
+    private boolean run(Round round) throws IOException {
         long startNanos = System.nanoTime();
         int before = lines().size();
         var logs = Files.createDirectories(target.resolve("soak").resolve(Long.toString(round.seed())));
         for (var testName : round.testNames()) for (var report : reports(testName)) Files.delete(report);
-        boolean ok = succeeds("exec " + maven + " " + round.arguments(logs), logs.resolve("output.log"));
+        boolean ok = succeeds("exec mvn " + round.arguments(logs), logs.resolve("output.log"));
         var counts = countsSince(before);
-        counts.put(SoakReport.MINUTES, Math.round((System.nanoTime() - startNanos) / 60e9));
-        if (!ok) counts.putIfAbsent(SoakReport.FAILED, 1L); // the build failed, or the round timed out
-        report.add(SoakReport.Environment.REAL_PROCESSES, counts, "seed " + round.seed());
+        counts.put(Totals.MINUTES, Math.round((System.nanoTime() - startNanos) / 60e9));
+        if (!ok) counts.putIfAbsent(Totals.FAILED, 1L); // the build failed, or the round timed out
+        totals.add(counts);
         System.out.printf(
                 "seed %d: %d tests at scale %d in %.0f s: %s%n",
                 round.seed(), round.testNames().size(), round.scale(), (System.nanoTime() - startNanos) / 1e9, counts);
@@ -210,15 +194,14 @@ final class RealProcesses {
     /** Runs a shell command in the project's directory, with its output in {@code log}; true if it succeeded. */
     private boolean succeeds(String command, Path log) throws IOException {
         var process = new ProcessBuilder("sh", "-c", command)
-                .directory(project.toAbsolutePath().toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
         var shutdownHook = new Thread(() -> terminate(process));
         Runtime.getRuntime().addShutdownHook(shutdownHook);
         try {
-            if (process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) return process.exitValue() == 0;
-            System.out.println("timed out after " + timeout.toMinutes() + " minutes: " + command);
+            if (process.waitFor(COMMAND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) return process.exitValue() == 0;
+            System.out.println("timed out after " + COMMAND_TIMEOUT.toMinutes() + " minutes: " + command);
             return false;
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);

@@ -11,10 +11,10 @@ import io.actd.simulation.runner.RunSummary;
 import io.actd.simulation.runner.SimulationRunner;
 import io.actd.testkit.check.ExtensionCounts;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -28,13 +28,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Runs new seeds for a given time or up to a total, and adds the counts to {@code docs/design/test-results.md}; see {@code testing/soak --help}. */
+/** Runs new seeds for a given time or up to a total, and prints the totals; see {@code testing/soak --help}. */
 @Command(name = "testing/soak", mixinStandardHelpOptions = true, sortOptions = false, description = """
-        Spends half of MINUTES on simulations and half on multi-JVM tests, and adds the counts to \
-        docs/design/test-results.md. --simulation and --real-processes spend all the time on one of the two.
+        Spends half of MINUTES on simulations and half on multi-JVM tests, and then prints the totals. \
+        --simulation and --real-processes spend all the time on one of the two.
 
         Simulations run new seeds on T threads (default: all CPUs), starting at FIRST (default: derived from the \
-        clock). Their counts are saved every ten minutes and at the end.
+        clock). A summary is printed every ten minutes.
 
         Multi-JVM tests run in rounds of at most ten minutes. Each round has its own seed, and runs its tests one, \
         two or three times as long as ./check does. With an odd seed, the fault tests use mutual TLS and \
@@ -49,11 +49,8 @@ import picocli.CommandLine.Parameters;
         2. A WAL of 64 KiB is truncated at every byte, and each of its bits is flipped.
         3. All tests of all modules run in full, including those tagged slow or soak, unless --skip-full-tests is given.
 
-        Instead of MINUTES, --seeds and --kills give totals that the table must reach. Both run at the same time, \
-        without the three steps. After an interruption, the same command continues from the saved counts.
-
-        The table is for one commit. It starts from zero if a file differs from that commit, other than documents, \
-        findings and benchmarks.
+        Instead of MINUTES, --seeds and --kills give totals to reach. Both run at the same time, \
+        without the three steps.
         """)
 public final class Soak implements Callable<Integer> {
     private static final int CONTROL_SEEDS = 40;
@@ -69,21 +66,19 @@ public final class Soak implements Callable<Integer> {
     private static final int BATCH_SEEDS = 250;
     private static final long MAX_BATCH_NANOS = 600_000_000_000L;
 
-    private final SoakReport report = new SoakReport(Path.of(""));
-    private final RealProcesses processes = new RealProcesses(Path.of(""), report);
+    private final Totals simulated = new Totals("Simulated");
+    private final Totals real = new Totals("Real processes");
+    private final RealProcesses processes = new RealProcesses(real);
     private final Clock clock = Clock.systemUTC();
     private final FailurePrinter failures = new FailurePrinter(System.out::println);
 
     @Parameters(paramLabel = "MINUTES", arity = "0..1", description = "the duration")
     private double minutes;
 
-    @Option(names = "--seeds", paramLabel = "TOTAL", description = "simulates until the table has this many runs")
+    @Option(names = "--seeds", paramLabel = "TOTAL", description = "simulates this many seeds")
     private long seeds;
 
-    @Option(
-            names = "--kills",
-            paramLabel = "TOTAL",
-            description = "kills real processes until the table has this many kills")
+    @Option(names = "--kills", paramLabel = "TOTAL", description = "kills this many real processes")
     private long kills;
 
     @Option(names = "--simulation", description = "runs only simulations")
@@ -113,13 +108,13 @@ public final class Soak implements Callable<Integer> {
     @Option(names = "--threads", paramLabel = "T", description = "number of simulations that run in parallel")
     private int threads = Runtime.getRuntime().availableProcessors();
 
-    private Soak() throws IOException {}
+    private Soak() {}
 
     /**
      * Runs the command; exits with status 1 if an invariant was violated, and with 3 if an injected bug went
      * undetected.
      */
-    public static void main(String[] args) throws IOException {
+    public static void main(String[] args) {
         System.exit(new CommandLine(new Soak()).execute(args));
     }
 
@@ -132,20 +127,21 @@ public final class Soak implements Callable<Integer> {
             CommandLine.usage(this, System.err);
             return CommandLine.ExitCode.USAGE;
         }
+        // An interrupted soak prints its totals too.
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(() -> List.of(simulated, real).forEach(Totals::print)));
         if (hasTotals) return reachTotals() ? 0 : 1;
         boolean ok = onlyRealProcesses || simulate();
         if (!onlySimulation) ok &= processes.run(secondsPerPhase(), seed, tests);
         return ok ? 0 : 1;
     }
 
-    /** Skips as many seeds as the table has runs, so that a repeated command with {@code --seed} counts none twice. */
     private boolean reachTotals() throws IOException, InterruptedException, ExecutionException {
-        if (processes.kills() < kills && !processes.build()) return false;
-        long firstRound = seed + report.total(SoakReport.Environment.REAL_PROCESSES, SoakReport.RUNS);
+        if (kills > 0 && !processes.build()) return false;
+        long firstRound = seed;
         var killing = new FutureTask<>(() -> processes.killUntil(kills, firstRound));
         Thread.ofPlatform().name("real processes").start(killing);
         long end = seed + seeds;
-        seed += report.total(SoakReport.Environment.SIMULATED, SoakReport.RUNS);
         boolean ok = true;
         while (seed < end) {
             long batchEnd = Math.min(end, seed + BATCH_SEEDS);
@@ -209,20 +205,17 @@ public final class Soak implements Callable<Integer> {
                 flips.detected(), flips.harmless(), truncations.tried());
         flips.problems().forEach(System.out::println);
         truncations.problems().forEach(System.out::println);
-        report.add(
-                SoakReport.Environment.SIMULATED,
-                Map.of(
-                        "bits flipped in logs and stores",
-                        flips.detected() + flips.harmless(),
-                        "logs cut",
-                        truncations.tried(),
-                        SoakReport.FAILED,
-                        (long) flips.problems().size() + truncations.problems().size()),
-                "seed " + seed);
+        simulated.add(Map.of(
+                "bits flipped in logs and stores",
+                flips.detected() + flips.harmless(),
+                "logs cut",
+                truncations.tried(),
+                Totals.FAILED,
+                (long) flips.problems().size() + truncations.problems().size()));
         return flips.problems().isEmpty() && truncations.problems().isEmpty();
     }
 
-    private boolean run() throws IOException {
+    private boolean run() {
         long end = System.nanoTime() + (long) (secondsPerPhase() * 1e9);
         boolean ok = true;
         while (System.nanoTime() < end) {
@@ -232,27 +225,27 @@ public final class Soak implements Callable<Integer> {
         return ok;
     }
 
-    private boolean batch(BooleanSupplier hasMore, int parallelism) throws IOException {
+    private boolean batch(BooleanSupplier hasMore, int parallelism) {
         long startNanos = System.nanoTime();
         long first = seed;
         var plans =
                 Stream.generate(hasMore::getAsBoolean).takeWhile(more -> more).map(more -> plan(seed++));
         var result = SimulationRunner.run(plans.iterator(), parallelism, false, failures);
         System.out.println(first + " to " + (seed - 1) + ": " + result.summary((System.nanoTime() - startNanos) / 1e9));
-        report.add(SoakReport.Environment.SIMULATED, counts(first, result), "seeds " + first + " to " + (seed - 1));
+        simulated.add(counts(first, result));
         return result.failures().isEmpty();
     }
 
     private Map<String, Long> counts(long first, RunSummary result) {
         Map<String, Long> counts = new LinkedHashMap<>();
-        counts.put(SoakReport.RUNS, seed - first);
-        counts.put(SoakReport.FAILED, (long) result.failures().size());
+        counts.put("runs", seed - first);
+        counts.put(Totals.FAILED, (long) result.failures().size());
         counts.put(
                 "runs with managed membership",
                 LongStream.range(first, seed)
                         .filter(s -> plan(s).managed() != null)
                         .count());
-        counts.put(SoakReport.MINUTES, result.virtualSeconds() / 60);
+        counts.put(Totals.MINUTES, result.virtualSeconds() / 60);
         counts.put("operations checked", result.operations());
         counts.putAll(new ExtensionCounts(
                         result.times(CoverageEvent.PUT_WITH_TTL),
@@ -262,7 +255,7 @@ public final class Soak implements Callable<Integer> {
         counts.put("quota usages checked", result.times(CoverageEvent.USAGE_READ));
         counts.put("writes repeated with a request ID", result.times(CoverageEvent.WRITE_DEDUPLICATED));
         counts.put("replicas promoted", result.times(CoverageEvent.REPLICA_PROMOTED));
-        counts.put(SoakReport.KILLED, result.faults(Kind.KILL, Kind.OFF));
+        counts.put(Totals.KILLED, result.faults(Kind.KILL, Kind.OFF));
         counts.put("disk lost", result.faults(Kind.DISK_LOST));
         counts.put("power lost", result.powerLosses());
         counts.put("power lost everywhere", result.faults(Kind.POWER_LOSS_OF_ALL));

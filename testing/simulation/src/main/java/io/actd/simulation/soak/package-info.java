@@ -1,4 +1,4 @@
-/** Long runs of simulations and multi-JVM tests ({@code testing/soak}), and the report that counts them. */
+/** Long runs of simulations and multi-JVM tests: {@code testing/soak}. */
 @NullMarked
 package io.actd.simulation.soak;
 

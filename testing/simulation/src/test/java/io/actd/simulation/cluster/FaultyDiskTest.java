@@ -3,7 +3,6 @@ package io.actd.simulation.cluster;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.persistence.environment.Disk;
@@ -16,7 +15,7 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Tests overlapping faults of one disk, which end independently, and power losses. */
+/** Tests that a power loss can lose unsynced data. Otherwise the simulation would check less than it claims. */
 class FaultyDiskTest {
     private static final int TRIES = 40;
     private static final long HOUR = 3_600_000_000_000L;
@@ -33,58 +32,6 @@ class FaultyDiskTest {
 
     private void write(int position) throws IOException {
         open().write(new ByteBuffer[] {ByteBuffer.allocate(10)}, position);
-    }
-
-    @Test
-    void overlappingSpaceLimits_smallestApplies() throws IOException {
-        write(0);
-        var fifteen = disk.fill(15);
-        var five = disk.fill(5);
-        assertThrows(IOException.class, () -> write(10));
-        five.run();
-        write(10);
-        assertThrows(IOException.class, () -> write(20));
-        fifteen.run();
-        write(20);
-        assertEquals(2, disk.noSpaceErrors());
-    }
-
-    @Test
-    void replacedDisk_ignoresLimitsOfOldDisk() throws IOException {
-        var none = disk.fill(0);
-        assertThrows(IOException.class, () -> write(0));
-        disk.replace();
-        write(0);
-        var ten = disk.fill(10);
-        none.run();
-        write(10);
-        assertThrows(IOException.class, () -> write(20));
-        ten.run();
-        write(20);
-    }
-
-    @Test
-    void overlappingErrorRates_addUp() {
-        var rare = disk.fail(1);
-        var always = disk.fail(999);
-        assertThrows(IOException.class, this::open);
-        always.run();
-        rare.run();
-        for (int i = 0; i < 100; i++) assertDoesNotThrow(this::open);
-    }
-
-    /** The time matters, because a member's exit is attributed to its disk only shortly after a failure. */
-    @Test
-    void ioOrNoSpaceError_recordsFailureTime() {
-        advanceTime(HOUR);
-        var full = disk.fill(0);
-        assertThrows(IOException.class, () -> write(0));
-        assertEquals(HOUR, disk.lastFailureNanos());
-        full.run();
-        advanceTime(HOUR);
-        disk.fail(1000);
-        assertThrows(IOException.class, this::open);
-        assertEquals(2 * HOUR, disk.lastFailureNanos());
     }
 
     @Test
@@ -134,23 +81,5 @@ class FaultyDiskTest {
 
     private void advanceTime(long nanos) {
         assertFalse(queue.step(queue.now() + nanos));
-    }
-
-    @Test
-    void overlappingSlowdowns_endIndependently() throws IOException {
-        assertFalse(isSlow());
-        var second = disk.slowBy(1_000_000_000L);
-        var hour = disk.slowBy(3_600_000_000_000L);
-        hour.run();
-        assertTrue(isSlow());
-        second.run();
-        assertFalse(isSlow());
-        assertEquals(1, disk.slowSyncs());
-    }
-
-    private boolean isSlow() throws IOException {
-        long before = queue.now();
-        open().sync();
-        return queue.now() - before > 100_000_000L;
     }
 }

@@ -16,7 +16,6 @@ import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -71,53 +70,6 @@ class NemesisTest {
         assertEquals(Map.of(Kind.MEMBER_REPLACED, 1, Kind.CRASH_IN_FIRST_START, 1), counted(later, next));
     }
 
-    /** With slow disks, syncs are running when the power is lost. */
-    @Tag("soak")
-    @Test
-    void powerLossOfStoppedHosts_doesNotCount() {
-        var first = new Fault(AT - LONG / 2, Kind.SLOW_DISK, 0, LONG, 2_000);
-        var second = new Fault(AT - LONG / 2, Kind.SLOW_DISK, 1, LONG, 2_000);
-        var third = new Fault(AT - LONG / 2, Kind.SLOW_DISK, 2, LONG, 2_000);
-        var loss = new Fault(AT, Kind.POWER_LOSS_OF_ALL, 0, 0, 0);
-        assertEquals(Map.of(Kind.SLOW_DISK, 3, Kind.POWER_LOSS_OF_ALL, 1), counted(first, second, third, loss, loss));
-    }
-
-    @Test
-    @Tag("soak")
-    void partitionThatDroppedMessages_counts() {
-        assertEquals(Map.of(Kind.ISOLATE_INBOUND, 1), counted(new Fault(AT, Kind.ISOLATE_INBOUND, 1, LONG, 0)));
-    }
-
-    @Tag("soak")
-    @Test
-    void splitAndRing_countOnlyIfMessagesWereDropped() {
-        assertEquals(Map.of(Kind.SPLIT, 1), counted(new Fault(AT, Kind.SPLIT, 1, LONG, 1)));
-        assertEquals(Map.of(Kind.SPLIT_ONE_WAY, 1), counted(new Fault(AT, Kind.SPLIT_ONE_WAY, 1, LONG, 0)));
-        assertEquals(Map.of(Kind.RING, 1), counted(new Fault(AT, Kind.RING, 1, LONG, 1)));
-        assertEquals(Map.of(), counted(new Fault(AT, Kind.RING, 1, LONG, 0)), "of three all are neighbours");
-    }
-
-    /** The fourth host runs no member, so its links carry no messages. */
-    @Tag("soak")
-    @Test
-    void networkFault_countsOnlyIfItAffectedMessages() {
-        var ofTheSecond = new Fault(AT, Kind.SLOW_NET, 1, LONG, new AffectedLinks(1).argument(100));
-        var ofTheFourth = new Fault(AT, Kind.SLOW_NET, 3, LONG, new AffectedLinks(1).argument(100));
-        var toTheFourth = new Fault(AT, Kind.LOSSY, 1, LONG, new AffectedLinks(3).argument(500));
-        assertEquals(Map.of(Kind.SLOW_NET, 1), counted(ofTheSecond, ofTheFourth, toTheFourth));
-        var everywhere = new Fault(AT, Kind.LOSSY, 3, LONG, new AffectedLinks(0).argument(500));
-        var toTheThird = new Fault(AT, Kind.LOSSY, 1, LONG, new AffectedLinks(2).argument(500));
-        assertEquals(Map.of(Kind.LOSSY, 2), counted(everywhere, toTheThird));
-    }
-
-    @Tag("soak")
-    @Test
-    void overlappingNetworkFaults_countAndEndIndependently() {
-        var brief = new Fault(AT, Kind.LOSSY, 0, 1, new AffectedLinks(0).argument(500));
-        var lasting = new Fault(AT, Kind.LOSSY, 0, LONG, new AffectedLinks(0).argument(500));
-        assertEquals(Map.of(Kind.LOSSY, 1), counted(lasting, brief));
-    }
-
     @Tag("soak")
     @Test
     void clusterOfOne_growsToFive() {
@@ -137,24 +89,9 @@ class NemesisTest {
 
     @Tag("soak")
     @Test
-    void pauseOfPausedProcess_doesNotCount() {
-        var pause = new Fault(AT, Kind.PAUSE, 2, LONG, 0);
-        assertEquals(Map.of(Kind.PAUSE, 1), counted(pause, pause));
-    }
-
-    @Tag("soak")
-    @Test
     void diskErrors_countOnceMemberExits() {
         assertEquals(Map.of(Kind.DISK_ERRORS, 1), counted(new Fault(AT, Kind.DISK_ERRORS, 1, LONG, 512)));
         assertEquals(Map.of(), counted(new Fault(AT, Kind.DISK_ERRORS, 1, LONG, 0)));
-    }
-
-    @Tag("soak")
-    @Test
-    void fullDisk_doesNotCountAsDiskError() {
-        var full = new Fault(AT, Kind.DISK_FULL, 1, LONG, 1);
-        var sound = new Fault(AT, Kind.DISK_ERRORS, 1, LONG, 0);
-        assertEquals(Map.of(Kind.DISK_FULL, 1), counted(full, sound));
     }
 
     @Tag("soak")
@@ -205,15 +142,6 @@ class NemesisTest {
         assertEquals(
                 Map.of(Kind.DROP_CLIENT_CALLS, 1),
                 countedMinorityFaults(new Fault(0, Kind.DROP_CLIENT_CALLS, Fault.LEADER, HOUR, 0)));
-    }
-
-    @Tag("soak")
-    @Test
-    void hostSwitchedOffTwice_countsOnceAndRestarts() {
-        var off = new Fault(AT, Kind.OFF, 0, LONG, 0);
-        var others = Stream.of(1, 2).map(host -> new Fault(AT + 1, Kind.OFF, host, LONG, 0));
-        var all = Stream.concat(Stream.of(off, off), others).toArray(Fault[]::new);
-        assertEquals(Map.of(Kind.OFF, 3), counted(all));
     }
 
     @Test

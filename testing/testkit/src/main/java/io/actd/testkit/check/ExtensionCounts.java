@@ -33,7 +33,7 @@ public record ExtensionCounts(long expiringPuts, long undos, long quotaRejection
         return new ExtensionCounts(expiringPuts, undos, quotaRejections);
     }
 
-    /** Returns the counts by their rows in {@code docs/design/test-results.md}. */
+    /** Returns the counts by their rows in the totals of {@code testing/soak}. */
     public Map<String, Long> rows() {
         return new TreeMap<>(
                 Map.of("puts with a TTL", expiringPuts, "undos", undos, "writes rejected by a quota", quotaRejections));

@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.simulation.runner;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.simulation.scheduler;
-
-import org.jspecify.annotations.NullMarked;

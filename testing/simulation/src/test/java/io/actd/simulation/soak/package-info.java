@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.simulation.soak;
-
-import org.jspecify.annotations.NullMarked;
