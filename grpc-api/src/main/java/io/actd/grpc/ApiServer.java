@@ -8,7 +8,6 @@ import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.gateway.Gateway;
 import io.actd.grpc.gateway.Routes;
 import io.actd.grpc.http.HttpEndpoints;
-import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.transport.ClientPort;
@@ -34,7 +33,6 @@ public final class ApiServer {
     private final ApiConfig config;
 
     private final Materializer materializer;
-    private final ClientLimits limits;
     private final RequestClassifier classifier;
     private final RequestProcessor processor;
     private final GrpcHandler grpcHandler;
@@ -57,7 +55,6 @@ public final class ApiServer {
         this.config = config;
         this.processor = processor;
         this.materializer = SystemMaterializer.get(system).materializer();
-        this.limits = new ClientLimits(config.connections().maxPerAddress(), processor.limits());
         var methods = config.extensions().methods();
         this.classifier = new RequestClassifier(processor, methods, Routes.of(methods));
         var timeout = system.settings().config().getDuration("actd.api.request-receive-timeout");
@@ -94,7 +91,8 @@ public final class ApiServer {
      * @throws IOException if the address cannot be bound
      */
     public ClientPort bind(ListenEndpoint endpoint, TrafficType traffic) throws IOException {
-        return new ClientPort(endpoint, handler(traffic), classifier, system, config, processor.memory(), limits);
+        return new ClientPort(
+                endpoint, handler(traffic), classifier, system, config, processor.memory(), processor.limits());
     }
 
     /** Creates the request processor of a member that has opened its store. */

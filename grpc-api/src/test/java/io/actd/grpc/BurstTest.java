@@ -71,7 +71,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that need more memory than a member has wait for it. */
 @Timeout(300)
@@ -118,7 +118,7 @@ class BurstTest {
     void stop() throws Exception {
         channels.forEach(ManagedChannel::shutdownNow);
         try {
-            for (var budget : List.of(Budget.CONNECTIONS, Budget.REQUESTS, Budget.CALLS, Budget.REPLIES))
+            for (var budget : List.of(Budget.CONNECTIONS, Budget.REQUESTS, Budget.REPLIES))
                 await(budget + " is free", () -> used(budget) == 0);
         } finally {
             server.close();
@@ -256,7 +256,8 @@ class BurstTest {
     @Test
     void noMemoryForBodies_largePutsWaitAndOtherCallsOfTheConnectionGoOn() throws Exception {
         List<CompletableFuture<Integer>> puts;
-        try (var full = exhaust(Budget.REQUESTS)) {
+        try (var full = memory.of(Budget.REQUESTS).reserve()) {
+            full.resize(full.limitBytes()); // the reserve suffices for small requests
             puts = send(40, 1, "Put", PUT);
             await("they wait", () -> used(Budget.CONNECTIONS) > 40 << 10);
             assertAllServed(send(1, 1, "Range", GET), 0);
@@ -267,10 +268,14 @@ class BurstTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"REQUESTS", "CALLS"})
-    void clientGoesWhileItsPutsWait_theyAreDropped(Budget budget) throws Exception {
-        try (var full = exhaust(budget)) {
-            send(3, 1, "Put", PUT);
+    @ValueSource(ints = {1000, 200_000})
+    void clientGoesWhileItsPutsWait_theyAreDropped(int valueBytes) throws Exception {
+        try (var full = exhaust(Budget.REQUESTS)) {
+            send(
+                    3,
+                    1,
+                    "Put",
+                    PUT.toBuilder().setValue(VALUE.substring(0, valueBytes)).build());
             await("they wait", () -> used(Budget.CONNECTIONS) > 2500);
             channels.getFirst().shutdownNow();
             await("they are dropped", () -> used(Budget.CONNECTIONS) == 0);
@@ -304,7 +309,7 @@ class BurstTest {
                             .setRequestRange(RangeRequest.newBuilder().setKey(key)));
         }
         List<CompletableFuture<Integer>> txns;
-        try (var full = memory.of(Budget.CALLS).reserve()) {
+        try (var full = memory.of(Budget.REQUESTS).reserve()) {
             full.resize(full.limitBytes()); // the reserve suffices for a put of this size
             txns = send(20, 1, "Txn", txn.build());
             await(
@@ -338,7 +343,7 @@ class BurstTest {
     @Test
     void waitInTheTransport_countsAsQueueTime() throws Exception {
         List<CompletableFuture<Integer>> gets;
-        try (var full = exhaust(Budget.CALLS)) {
+        try (var full = exhaust(Budget.REQUESTS)) {
             gets = send(
                     2,
                     1,
@@ -353,11 +358,16 @@ class BurstTest {
     }
 
     @Test
-    void admittedCall_isChargedToTheShareThatHadRoom() {
-        var admitted = memory.forConnection().forClient(new Client(Client.Kind.CERTIFICATE, "proxy"), false);
+    void admittedCall_isChargedOnce() {
+        var admitted = server.processor()
+                .memory()
+                .forConnection()
+                .forClient(new Client(Client.Kind.CERTIFICATE, "proxy"), false);
         var open = new CompletableFuture<Done>();
         var lifetime = new Caller.Lifetime(open, open, open);
-        lifetime.admittedBytes().set(32 << 10);
+        var reservation = admitted.of(Budget.REQUESTS).reserve();
+        reservation.resize(2000);
+        lifetime.admitted().set(reservation);
         var caller = Caller.of(
                 new Caller.Origin(null, admitted, lifetime), new Caller.Credentials.Presented(null, () -> null));
         calls.put(PUT);
@@ -366,7 +376,9 @@ class BurstTest {
                 body.close();
                 return body;
             });
-            assertTrue(admitted.of(Budget.CALLS).usedBytes() > 0);
+            lifetime.releaseAdmitted();
+            assertEquals(2000, admitted.of(Budget.REQUESTS).usedBytes());
+            assertEquals(2000, used(Budget.REQUESTS));
         }
     }
 
@@ -415,14 +427,14 @@ class BurstTest {
                 .formatted(greedy);
         var sockets = new ArrayList<Socket>();
         try {
-            for (int i = 0; i < 60; i++) {
+            for (int i = 0; i < 100; i++) {
                 sockets.add(new Socket("127.0.0.1", server.port()));
                 sockets.getLast().getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
             }
             long share = memory.of(Budget.REQUESTS).limitBytes() / 8 * 7;
-            await("its share is used up", () -> used(Budget.REQUESTS) > share - 150_000);
+            await("its share is used up", () -> used(Budget.REQUESTS) > share - 200_000);
             server.callWith("token", root, "etcdserverpb.KV/Put", PUT, PutResponse.getDefaultInstance());
-            assertEquals(share / 150_000 * 150_000, used(Budget.REQUESTS));
+            assertTrue(used(Budget.REQUESTS) <= share);
         } finally {
             for (var socket : sockets) socket.close();
         }

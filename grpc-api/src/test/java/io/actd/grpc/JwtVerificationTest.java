@@ -246,7 +246,7 @@ class JwtVerificationTest {
     @Test
     void clientGoes_itsWaitingTokensAreNotCheckedAndHoldNoMemory() throws Exception {
         var flooder = server.newChannel();
-        var memory = server.member().memory().of(Budget.CALLS);
+        var memory = server.member().memory().of(Budget.REQUESTS);
         TOKENS.gate = new CompletableFuture<>();
         try {
             for (int i = 0; i < 10; i++) {

@@ -150,10 +150,10 @@ class LargeResponseTest {
 
     @Test
     void callBudgetExhausted_rejectsRequestsButServesStatus() {
-        exhaust(MemoryBudgets.Budget.CALLS, 10_000);
+        exhaust(MemoryBudgets.Budget.REQUESTS, 10_000);
         assertEquals(0, calls.get("short").getCount());
         assertEquals(TOO_MANY_REQUESTS, TestServer.errorOf(() -> calls.get("long".repeat(30_000))));
-        server.member().memory().of(MemoryBudgets.Budget.CALLS).acquire(1 << 30);
+        server.member().memory().of(MemoryBudgets.Budget.REQUESTS).acquire(1 << 30);
         var request = StatusRequest.getDefaultInstance();
         var status = TestServer.unary("etcdserverpb.Maintenance/Status", request, StatusResponse.getDefaultInstance());
         assertEquals(

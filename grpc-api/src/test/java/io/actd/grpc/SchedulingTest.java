@@ -11,6 +11,7 @@ import com.google.protobuf.Message;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;
@@ -182,7 +183,7 @@ class SchedulingTest {
 
     @Test
     void allReadThreadsBlocked_uncachedReadsWaitAndWritesGoOn() throws Exception {
-        server = TestServer.start(dir, MemoryBudgets.ofHeap(1 << 30).withLimit(MemoryBudgets.Budget.CACHE, 0));
+        server = TestServer.start(dir, MemoryBudgets.ofHeap(1 << 30).withLimit(MvccStore.CACHE, 0));
         new TestCalls(server).put("k", "old");
         var disk = new CompletableFuture<Void>();
         var threads = server.system().dispatchers().lookup(DispatcherSelector.fromConfig("actd.records-dispatcher"));

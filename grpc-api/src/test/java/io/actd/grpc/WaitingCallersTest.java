@@ -62,8 +62,9 @@ class WaitingCallersTest {
     private static final String TOO_MANY = "UNKNOWN etcdserver: too many requests";
 
     private final AtomicInteger watches = new AtomicInteger();
-    private final MemoryBudgets memory = MemoryBudgets.ofHeap(128 << 20);
-    private final MemoryBudgets.Share openCalls = memory.of(MemoryBudgets.Budget.OPEN_CALLS);
+    private final MemoryBudgets memory =
+            MemoryBudgets.ofHeap(128 << 20).withLimit(MemoryBudgets.Budget.LONG_LIVED, 6_700_000);
+    private final MemoryBudgets.Share openCalls = memory.of(MemoryBudgets.Budget.LONG_LIVED);
     private TestServer server;
 
     @BeforeEach

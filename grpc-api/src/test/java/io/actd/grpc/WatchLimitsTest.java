@@ -57,7 +57,7 @@ class WatchLimitsTest {
             }
         };
         server = TestServer.start(dir, TestApiConfig.defaults("3.6.0"), metrics, 2L << 30, api -> api);
-        watchers = server.member().memory().of(MemoryBudgets.Budget.WATCHERS);
+        watchers = server.member().memory().of(MemoryBudgets.Budget.LONG_LIVED);
     }
 
     @AfterAll
@@ -148,7 +148,7 @@ class WatchLimitsTest {
                     .build();
             var observer = StreamCallsTest.serverStream(
                     server.channel(), "v3electionpb.Election/Observe", request, LeaderResponse.getDefaultInstance());
-            assertEquals("UNKNOWN " + EtcdError.TOO_MANY_WATCHES.text(), observer.status());
+            assertEquals("UNKNOWN " + EtcdError.TOO_MANY_REQUESTS.text(), observer.status());
         }
     }
 
@@ -168,7 +168,7 @@ class WatchLimitsTest {
         var line = overHttp(create);
         assertEquals(30, response.getEventsCount());
         assertEquals(line, overWebSocket(create));
-        try (var full = leaveFree(server.member().memory().of(MemoryBudgets.Budget.WATCHES), 0)) {
+        try (var full = leaveFree(server.member().memory().of(MemoryBudgets.Budget.WATCH_EVENTS), 0)) {
             assertEquals(response, overGrpc(create));
             assertEquals(line, overHttp(create));
             assertEquals(line, overWebSocket(create));

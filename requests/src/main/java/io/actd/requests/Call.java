@@ -11,6 +11,8 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.RequestId;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.requests.memory.ClientMemory;
+import io.actd.requests.memory.ConnectionShare;
 import io.actd.requests.scheduler.Client;
 import io.actd.requests.scheduler.Flow;
 import io.actd.requests.scheduler.LogAdmission;
@@ -60,7 +62,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Call implements Requester {
     /** The heap that a pending call uses in addition to the bytes of its request. */
-    private static final long CALL_BYTES = 1024;
+    public static final long CALL_BYTES = 1024;
 
     /** The additional heap for each operation of a txn. */
     private static final long OPERATION_BYTES = 150;
@@ -91,12 +93,12 @@ public final class Call implements Requester {
     /** What the steps of this call produce for whoever has started them. */
     private final CompletableFuture<Object> result = new CompletableFuture<>();
 
-    /** Accounts for the request as long as a step refers to it. */
-    private final MemoryBudgets.Reservation requestMemory;
-
     // Each of these is set by one step and read by later ones.
     private Function<ResponseBody, ?> encoder = Function.identity();
-    private MemoryBudgets memory;
+    private ClientMemory memory;
+    /** Accounts for the request as long as a step refers to it. */
+    private MemoryBudgets.@Nullable Reservation requestMemory;
+
     private @Nullable Client client;
     private @Nullable AuthChecks permissions;
     private LogAdmission.@Nullable Permit logPermit;
@@ -117,7 +119,6 @@ public final class Call implements Requester {
         this.times = root == null ? new CallTimes() : root.times;
         this.startNanos = root == null ? nanoTime() - caller.origin().queuedNanos() : root.startNanos;
         this.memory = root == null ? clientMemory() : root.memory;
-        this.requestMemory = requestShare().reserve();
     }
 
     /**
@@ -184,7 +185,7 @@ public final class Call implements Requester {
         return start(waiting == null ? this::admit : () -> reserveMemory(waiting));
     }
 
-    /** Step 2: reserves the heap that the request occupies until there is a response. */
+    /** Step 2: holds the memory of the request until there is a response. */
     private void reserveMemory(Message request) {
         if (hasEnded()) return;
         if (tryReserve(request)) verifyToken();
@@ -217,7 +218,7 @@ public final class Call implements Requester {
 
     private void onAdmitted() {
         if (hasEnded() || observers.isStream()) {
-            requestMemory.close();
+            releaseRequest();
             if (!hasEnded()) result.complete(Done.getInstance());
         } else {
             validate();
@@ -311,7 +312,7 @@ public final class Call implements Requester {
 
     /** Step 10: encodes the response and ends the call. From here on the response holds the memory, in place of the request. */
     private void respond(ResponseBody body) {
-        requestMemory.close();
+        releaseRequest();
         if (remainingNanos() < 0) fail(EtcdError.DEADLINE_EXCEEDED);
         try {
             if (!hasEnded()) {
@@ -331,7 +332,7 @@ public final class Call implements Requester {
         if (isNested()) {
             result.completeExceptionally(failure);
         } else {
-            requestMemory.close();
+            releaseRequest();
             fail(clientError(failure));
         }
     }
@@ -464,7 +465,7 @@ public final class Call implements Requester {
      */
     public void markBlocking(Runnable onFailure) {
         root.blocking = true;
-        requestMemory.close();
+        releaseRequest();
         onFailure(failure -> onFailure.run());
         var lifetime = caller.origin().lifetime();
         if (lifetime != null) lifetime.cancelled().thenRun(() -> fail(new RpcException(GrpcStatus.CONTEXT_CANCELED)));
@@ -543,8 +544,8 @@ public final class Call implements Requester {
         if (!call.tryReserve(stream.request())) return Source.failed(RpcException.noMemory());
         var opened = call.<Source<ResponseBody, NotUsed>>start(call::validate).handle((responses, failure) -> {
             // The request is held until now even if the client has gone. An endless stream has a budget of its own.
-            if (stream.isEndless()) call.requestMemory.close();
-            else onClose(call.requestMemory::close);
+            if (stream.isEndless()) call.releaseRequest();
+            else onClose(call::releaseRequest);
             return failure == null ? responses : Source.<ResponseBody>failed(call.clientError(failure));
         });
         return Source.completionStageSource(opened).mapMaterializedValue(stage -> NotUsed.getInstance());
@@ -627,7 +628,7 @@ public final class Call implements Requester {
     // Memory.
 
     /** Returns the caller's share of a memory budget. */
-    public MemoryBudgets.Share memory(Budget budget) {
+    public ConnectionShare memory(Budget budget) {
         return memory.of(budget);
     }
 
@@ -643,31 +644,30 @@ public final class Call implements Requester {
     }
 
     /** If the transport has found the user, the token is not validated again for this. */
-    private MemoryBudgets clientMemory() {
+    private ClientMemory clientMemory() {
         var view = Objects.requireNonNullElse(caller.origin().memory(), processor.memory());
         var owner = view.client() instanceof Client known && known.kind() == Client.Kind.USER ? known : client();
         return view.forClient(owner, policy.priority().isPrivileged());
     }
 
     /**
-     * An admitted request is charged to the share in which the transport has found room, even if its client turns out to be another.
-     * Otherwise that share would never fill up, and would admit requests without limit.
+     * Takes over the memory with which the transport has admitted the request, and so does not wait for any. A request that was not
+     * admitted, or that is larger than its body suggested, gets memory only if there is some.
      */
-    private MemoryBudgets.Share requestShare() {
-        var lifetime = caller.origin().lifetime();
-        boolean admitted = lifetime != null && lifetime.admittedBytes().get() > 0;
-        return admitted ? caller.memory(Budget.CALLS, memory) : memory(Budget.CALLS);
+    private boolean tryReserve(Message request) {
+        var reservation = caller.requestMemory(memory);
+        requestMemory = reservation;
+        long bytes = CALL_BYTES + request.getSerializedSize();
+        // The transport can only guess the number of operations, so a txn returns what it does not need.
+        boolean reserved = request instanceof TxnRequest txn
+                ? reservation.tryResize(bytes + Txn.operations(txn) * OPERATION_BYTES)
+                : reservation.tryGrowTo(bytes);
+        if (!reserved) reservation.close();
+        return reserved || policy.priority() == Priority.STATUS;
     }
 
-    private boolean tryReserve(Message request) {
-        int operations = request instanceof TxnRequest txn ? Txn.operations(txn) : 0;
-        long bytes = CALL_BYTES + request.getSerializedSize() + operations * OPERATION_BYTES;
-        if (requestMemory.tryResize(bytes)) return true;
-        var lifetime = caller.origin().lifetime();
-        if (lifetime == null || bytes > lifetime.admittedBytes().getAndSet(0))
-            return policy.priority() == Priority.STATUS;
-        requestMemory.resize(bytes);
-        return true;
+    private void releaseRequest() {
+        if (requestMemory != null) requestMemory.close();
     }
 
     // Scheduling.

@@ -4,12 +4,13 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Utf8;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.PutMetadata;
+import io.actd.requests.memory.ClientMemory;
 import io.actd.statemachine.operation.AuthInfo;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ public record Caller(
      */
     public record Origin(
             @Nullable InetSocketAddress address,
-            @Nullable MemoryBudgets memory,
+            @Nullable ClientMemory memory,
             @Nullable Lifetime lifetime) {
         /** Returns how long the request has waited in the transport's queues. */
         public long queuedNanos() {
@@ -57,25 +58,30 @@ public record Caller(
      * @param cancelled completes if the client may have gone before there is a response, as after a half-close in HTTP/1
      * @param closed completes when the response has been sent or the client has certainly gone
      * @param released completes then too, or earlier if the transport takes over the memory of a stalled response
-     * @param admittedBytes the memory for calls that the transport has just found free for this request. The call takes it once,
-     *     even if another one has been faster
+     * @param admitted the memory with which the transport has admitted the request, until a call takes it
      * @param queuedNanos how long the request has waited in the transport's queues
      */
     public record Lifetime(
             CompletableFuture<Done> cancelled,
             CompletableFuture<Done> closed,
             CompletableFuture<Done> released,
-            AtomicLong admittedBytes,
+            AtomicReference<MemoryBudgets.@Nullable Reservation> admitted,
             long queuedNanos) {
-        /** Creates the lifetime of a request for which no memory is promised. */
+        /** Creates the lifetime of a request that is not admitted yet. */
         public Lifetime(
                 CompletableFuture<Done> cancelled, CompletableFuture<Done> closed, CompletableFuture<Done> released) {
-            this(cancelled, closed, released, new AtomicLong(), 0);
+            this(cancelled, closed, released, new AtomicReference<>(), 0);
         }
 
         /** Returns the same lifetime for a request that has waited this long. */
         public Lifetime afterQueuing(long nanos) {
-            return nanos == queuedNanos ? this : new Lifetime(cancelled, closed, released, admittedBytes, nanos);
+            return nanos == queuedNanos ? this : new Lifetime(cancelled, closed, released, admitted, nanos);
+        }
+
+        /** Releases the memory of the request, unless a call has taken it. */
+        public void releaseAdmitted() {
+            var unused = admitted.getAndSet(null);
+            if (unused != null) unused.close();
         }
     }
 
@@ -114,8 +120,19 @@ public record Caller(
     }
 
     /** Returns the share of the budget that this call is charged to: its connection's, or else the member's. */
-    public MemoryBudgets.Share memory(MemoryBudgets.Budget budget, MemoryBudgets member) {
+    public MemoryBudgets.Share memory(MemoryBudgets.Budget budget, ClientMemory member) {
         return Objects.requireNonNullElse(origin.memory, member).of(budget);
+    }
+
+    /**
+     * Returns the reservation with which the transport has admitted the request. If there is none, or it is taken, this returns an
+     * empty one in the given view. The caller must close it.
+     */
+    public MemoryBudgets.Reservation requestMemory(ClientMemory otherwise) {
+        var admitted = origin.lifetime == null ? null : origin.lifetime.admitted.getAndSet(null);
+        return admitted != null
+                ? admitted
+                : otherwise.of(MemoryBudgets.Budget.REQUESTS).reserve();
     }
 
     /** False if the bytes of {@code client-api-version} were not UTF-8 (spec errors.md §1). */

@@ -12,9 +12,6 @@ import java.util.function.Supplier;
 
 /** The memory for one response. A step that finds too little of it is repeated when there is enough. For one step at a time. */
 public final class ReplyMemory {
-    /** A pending call takes at least this much, so a response that is no larger needs no reservation. */
-    private static final int CALL_BYTES = 1024;
-
     private final Call call;
     private final MemoryBudgets.Reservation reservation;
     private final AtomicLong deniedBytes;
@@ -63,10 +60,10 @@ public final class ReplyMemory {
      * not hold one of its size for each pending call.
      */
     static boolean isNeeded(Call call, long bytes) {
-        if (bytes <= CALL_BYTES || call.isNested()) return false;
+        if (bytes <= Call.CALL_BYTES || call.isNested()) return false;
         var member = call.member().memory();
         var connections = member.of(Budget.CONNECTIONS);
-        long pendingCalls = member.of(Budget.CALLS).usedBytes() / CALL_BYTES;
+        long pendingCalls = member.of(Budget.REQUESTS).usedBytes() / Call.CALL_BYTES;
         return bytes > MessageBody.UNCOUNTED_BYTES
                 || connections.usedBytes() + pendingCalls * bytes > connections.limitBytes() / 4;
     }

@@ -4,8 +4,8 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
-import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
+import io.actd.requests.memory.ClientMemory;
 import io.actd.requests.scheduler.Client;
 import io.actd.requests.scheduler.Scheduler;
 import io.actd.statemachine.operation.Operation;
@@ -36,6 +36,7 @@ public final class RequestProcessor {
     private final RequestSettings settings;
     private final RequestMetrics metrics;
     private final List<CallListener> listeners;
+    private final ClientMemory memory;
     private final Scheduler scheduler;
     private final Proposer proposer;
     private final LimitReporter limits;
@@ -59,8 +60,8 @@ public final class RequestProcessor {
         this.settings = settings;
         this.metrics = metrics;
         this.listeners = List.copyOf(listeners);
-        this.self =
-                Caller.of(new Caller.Origin(null, member.memory().forConnection(), null), Caller.MEMBER.credentials());
+        this.memory = ClientMemory.of(member.memory());
+        this.self = Caller.of(new Caller.Origin(null, memory.forConnection(), null), Caller.MEMBER.credentials());
         this.limits = new LimitReporter(metrics, member.state().current().clock());
         this.authenticator = new Authenticator(member, settings.auth());
         this.scheduler = new Scheduler(system, member);
@@ -237,9 +238,9 @@ public final class RequestProcessor {
         return metrics;
     }
 
-    /** Returns the member's memory budgets, for the bytes that a transport holds. */
-    public MemoryBudgets memory() {
-        return member.memory();
+    /** Returns the root view of the memory, from which each connection derives its own. */
+    public ClientMemory memory() {
+        return memory;
     }
 
     /** Returns what a transport may report about the member without a permission. */

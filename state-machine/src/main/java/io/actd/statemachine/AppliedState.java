@@ -104,7 +104,8 @@ final class AppliedState implements State {
 
         this.auth = AuthTable.load(
                 backend,
-                new SimpleTokens(clock, environment.memory().of(Budget.TOKENS).limitBytes()));
+                new SimpleTokens(
+                        clock, environment.memory().of(SimpleTokens.MEMORY).limitBytes()));
         this.corrupt = backend.get(Bucket.META, CORRUPT) != null;
         for (var table : List.of(leases, cluster, alarms, auth)) tables.put(table.getClass(), table);
         for (var extension : options.extensions()) {
@@ -222,8 +223,9 @@ final class AppliedState implements State {
     void registerGauges(MemoryBudgets memory) {
         memory.of(Budget.STATE).measureWith(() -> store.indexBytes() + leases.heapBytes() + extensionHeapBytes());
         memory.of(Budget.AUTH).measureWith(() -> auth.current().heapBytes() + alarms.heapBytes());
-        memory.of(Budget.TOKENS).measureWith(auth.tokens()::heapBytes);
-        memory.of(Budget.CACHE).measureWith(store::cacheBytes);
+        memory.of(SimpleTokens.MEMORY).measureWith(auth.tokens()::heapBytes);
+        memory.of(MvccStore.CACHE).measureWith(store::cacheBytes);
+        memory.onStateChanged();
     }
 
     void markCorrupt() {

@@ -1,5 +1,6 @@
 package io.actd.actors.applier;
 
+import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.lease.Lessor;
@@ -105,7 +106,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     private final StateMachine state;
     private final PendingResponses pending;
     private final Clock clock;
-    private final MemoryBudgets.Share unflushed;
+    private final MemoryBudgets memory;
+    private final MemoryBudgets.Pool unflushed;
     private final ActorRef<StoreFlusher.Command> flusher;
     private final ActorRef<StoreFlusher.Flushed> flushed;
     private final ArrayDeque<Entry> committed = new ArrayDeque<>();
@@ -132,7 +134,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         this.state = dependencies.state();
         this.pending = dependencies.pending();
         this.clock = dependencies.environment().clock();
-        this.unflushed = dependencies.environment().memory().of(Budget.STORE);
+        this.memory = dependencies.environment().memory();
+        this.unflushed = memory.of(LogMemory.UNFLUSHED);
         this.membership = state.membership();
         this.term = state.appliedTerm();
         this.flusher = dependencies.actors().flusher();
@@ -178,9 +181,14 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         while (!committed.isEmpty() && !isBufferFull() && !state.isCorrupt()) {
             applyBatch();
             releaseReads();
-            unflushed.setUsedBytes(state.bufferedBytes());
+            recordMemory();
             if (unflushed.usedBytes() > FLUSH_BYTES) flush();
         }
+    }
+
+    private void recordMemory() {
+        unflushed.setUsedBytes(state.bufferedBytes());
+        memory.onStateChanged();
     }
 
     private boolean isBufferFull() {
@@ -328,7 +336,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
                 flushed.snapshot().index(),
                 state.appliedIndex());
         flushInProgress = false;
-        unflushed.setUsedBytes(state.bufferedBytes());
+        recordMemory();
         owner.tell(new StoreDurable(flushed.snapshot()));
         if (unflushed.usedBytes() > FLUSH_BYTES) flush();
         applyCommitted();

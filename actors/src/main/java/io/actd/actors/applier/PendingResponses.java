@@ -1,8 +1,8 @@
 package io.actd.actors.applier;
 
+import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.statemachine.CommandPayload;
@@ -47,10 +47,10 @@ public final class PendingResponses {
     private final int limit;
     private final MemoryBudgets.Share memory;
 
-    /** Admits at most {@code limit} requests, whose commands count against {@link Budget#PROPOSALS}. */
+    /** Admits at most {@code limit} requests, whose commands count against {@link LogMemory#PROPOSALS}. */
     public PendingResponses(int limit, MemoryBudgets memory) {
         this.limit = limit;
-        this.memory = memory.of(Budget.PROPOSALS);
+        this.memory = memory.of(LogMemory.PROPOSALS);
     }
 
     /**

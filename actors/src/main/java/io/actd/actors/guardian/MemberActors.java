@@ -1,5 +1,6 @@
 package io.actd.actors.guardian;
 
+import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.ApplierDependencies;
@@ -33,7 +34,6 @@ import io.actd.actors.supervision.Supervision;
 import io.actd.actors.wal.WalReader;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchSettings;
-import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.raft.RaftConfig;
 import io.actd.statemachine.cluster.ConfChanges;
@@ -253,17 +253,17 @@ final class MemberActors {
     private RaftConfig raftConfig() {
         var defaults = RaftConfig.of(identity.memberId());
         var memory = dependencies.environment().memory();
-        long proposals = memory.of(Budget.PROPOSALS).limitBytes();
+        long proposals = memory.of(LogMemory.PROPOSALS).limitBytes();
         return RaftConfig.builder(identity.memberId())
                 .electionTicks(Math.toIntExact(
                         config.electionTimeout().toMillis() / config.heartbeat().toMillis()))
                 .preVote(config.preVote())
                 .removedMember(change -> ConfChanges.removedMember(change.bytes()))
                 .maxInflightBytes(Math.min(
-                        defaults.maxInflightBytes(), memory.of(Budget.PEERS).limitBytes() / MAX_LAGGING_PEERS))
+                        defaults.maxInflightBytes(), memory.of(LogMemory.UNSENT).limitBytes() / MAX_LAGGING_PEERS))
                 .maxUncommittedBytes(proposals)
-                .maxLogBytes(memory.of(Budget.LOG).limitBytes()
-                        + memory.of(Budget.STORE).limitBytes()
+                .maxLogBytes(memory.of(LogMemory.ENTRIES).limitBytes()
+                        + memory.of(LogMemory.UNFLUSHED).limitBytes()
                         + proposals)
                 .build();
     }

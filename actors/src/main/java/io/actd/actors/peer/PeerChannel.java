@@ -1,5 +1,6 @@
 package io.actd.actors.peer;
 
+import io.actd.actors.api.LogMemory;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.peer.PeerProto.ChannelType;
 import io.actd.protocol.peer.PeerProto.Envelope;
@@ -38,7 +39,7 @@ abstract sealed class PeerChannel permits StreamChannel, PipelineChannel {
         this.type = type;
         this.maxMessages = maxMessages;
         this.metrics = context.metrics();
-        this.memory = context.environment().memory().of(MemoryBudgets.Budget.PEERS);
+        this.memory = context.environment().memory().of(LogMemory.UNSENT);
     }
 
     /** Oldest first; may contain closed ones. */

@@ -13,7 +13,7 @@ final class LogCompactor {
 
     private final MemberConfig config;
     private final WalQueue wal;
-    private final MemoryBudgets.Share memory;
+    private final MemoryBudgets.Pool memory;
     private final Logger log;
 
     /** Index of the last snapshot record, written or queued. */
@@ -22,7 +22,7 @@ final class LogCompactor {
     /** Large entries cause many snapshot records per second, so not all of them are logged. */
     private long loggedSnapshotIndex;
 
-    LogCompactor(MemberConfig config, WalQueue wal, MemoryBudgets.Share memory, Logger log) {
+    LogCompactor(MemberConfig config, WalQueue wal, MemoryBudgets.Pool memory, Logger log) {
         this.config = config;
         this.wal = wal;
         this.memory = memory;

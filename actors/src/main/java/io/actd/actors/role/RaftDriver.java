@@ -1,13 +1,13 @@
 package io.actd.actors.role;
 
 import com.google.common.collect.Sets;
+import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.Applier;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.snapshot.SnapshotSender;
 import io.actd.actors.wal.WalWriter;
-import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.EtcdError;
 import io.actd.raft.Entry;
 import io.actd.raft.Event;
@@ -63,7 +63,7 @@ final class RaftDriver {
         this.requests = new ClientRequests(dependencies);
         this.effects = new EffectExecutor(context, dependencies, requests, wal, applier);
         this.publisher = new StatusPublisher(dependencies.memberId(), dependencies.onStatus(), log);
-        this.compactor = new LogCompactor(config, wal, environment.memory().of(Budget.LOG), log);
+        this.compactor = new LogCompactor(config, wal, environment.memory().of(LogMemory.ENTRIES), log);
         this.held = new HeldProposals(
                 dependencies.raft().maxInflightBytes(), peer -> raft().mayNeedSnapshot(peer), this::appendForwarded);
         this.announcer = new LivenessAnnouncer(dependencies);

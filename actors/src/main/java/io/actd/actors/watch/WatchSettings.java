@@ -57,7 +57,7 @@ public record WatchSettings(
                 new BufferLimit(1024, 2 * MIB),
                 new PageLimit(1000, 256 * KIB),
                 new ResponseLimits(maxRequestBytes + 512 * KIB, 8 * MIB, Integer.MAX_VALUE),
-                new WatchMemory(memory.of(MemoryBudgets.Budget.WATCHES)));
+                new WatchMemory(memory.of(MemoryBudgets.Budget.WATCH_EVENTS)));
     }
 
     /** Returns the settings for the streams of another client. */

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.actors.api.LogMemory;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class PendingResponsesTest {
     private static final Outcome DONE = Outcome.failure(EtcdError.COMPACTED);
 
-    private final MemoryBudgets memory = MemoryBudgets.ofHeap(1 << 30).withLimit(Budget.PROPOSALS, 1000);
+    private final MemoryBudgets memory = MemoryBudgets.ofHeap(1 << 30).withLimit(LogMemory.PROPOSALS, 1000);
     private final PendingResponses pending = new PendingResponses(5, memory);
 
     private CommandPayload proposed(long requestId, long term) {
@@ -39,7 +39,7 @@ class PendingResponsesTest {
         assertTrue(add(3, 400));
         pending.complete(1, DONE);
         assertTrue(add(4, 600));
-        assertEquals(1000, memory.of(Budget.PROPOSALS).usedBytes());
+        assertEquals(1000, memory.of(LogMemory.PROPOSALS).usedBytes());
         assertEquals(2, pending.size());
     }
 
@@ -47,7 +47,7 @@ class PendingResponsesTest {
     void requestLimitReached_rejectsWithoutReservingMemory() {
         for (int i = 1; i <= 5; i++) assertTrue(add(i, 1));
         assertFalse(add(6, 1));
-        assertEquals(5, memory.of(Budget.PROPOSALS).usedBytes());
+        assertEquals(5, memory.of(LogMemory.PROPOSALS).usedBytes());
     }
 
     @Test
@@ -56,7 +56,7 @@ class PendingResponsesTest {
         add(2, 300);
         pending.disableRetriesUpTo(9);
         assertEquals(2, pending.expire(1, sinceNanos -> EtcdError.TIMEOUT));
-        assertEquals(0, memory.of(Budget.PROPOSALS).usedBytes());
+        assertEquals(0, memory.of(LogMemory.PROPOSALS).usedBytes());
     }
 
     @Test

@@ -4,8 +4,8 @@ import static io.actd.actors.cluster.TestMember.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.actors.api.LogMemory;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.raft.Message;
@@ -67,7 +67,7 @@ class LargeValuesTest {
             }
             responses.forEach(TestMember::ok);
             leader.awaitShortLog();
-            var log = leader.api().memory().of(Budget.LOG);
+            var log = leader.api().memory().of(LogMemory.ENTRIES);
             TestCluster.await("a log of few bytes", () -> log.usedBytes() <= log.limitBytes());
             cluster.network.heal();
             assertEquals(VALUE, away.valueOf("k" + (PUTS - 1)));

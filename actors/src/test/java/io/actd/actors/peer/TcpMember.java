@@ -2,11 +2,11 @@ package io.actd.actors.peer;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.actd.actors.api.LogMemory;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
@@ -57,7 +57,7 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
             MemoryBudgets.ofHeap(256 << 20));
 
     /** Memory of the messages that wait for other members. */
-    final MemoryBudgets.Share toPeers = environment.memory().of(Budget.PEERS);
+    final MemoryBudgets.Share toPeers = environment.memory().of(LogMemory.UNSENT);
 
     final BlockingQueue<PeerMessage> inbox = new LinkedBlockingQueue<>();
     final BlockingQueue<PeerMessage> unsent = new LinkedBlockingQueue<>();

@@ -51,7 +51,7 @@ final class WatchFixture implements AutoCloseable {
 
     /** The memory share for all streams together, with a heap of that size. */
     static WatchMemory waiting(long heapBytes) {
-        return new WatchMemory(MemoryBudgets.ofHeap(heapBytes).of(MemoryBudgets.Budget.WATCHES));
+        return new WatchMemory(MemoryBudgets.ofHeap(heapBytes).of(MemoryBudgets.Budget.WATCH_EVENTS));
     }
 
     private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());

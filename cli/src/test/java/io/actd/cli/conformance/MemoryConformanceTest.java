@@ -55,8 +55,7 @@ class MemoryConformanceTest {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** These hold the effects of calls. Any other budget must return to its baseline. */
-    private static final EnumSet<Budget> RETAINED =
-            EnumSet.of(Budget.LOG, Budget.PEERS, Budget.STORE, Budget.CACHE, Budget.TOKENS, Budget.AUTH, Budget.STATE);
+    private static final EnumSet<Budget> RETAINED = EnumSet.of(Budget.STATE, Budget.AUTH, Budget.LOG, Budget.CACHES);
 
     @TempDir
     Path directory;

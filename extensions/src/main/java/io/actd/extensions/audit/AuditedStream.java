@@ -36,7 +36,7 @@ final class AuditedStream implements CallListener.Observer {
         this.log = log;
         this.method = method;
         this.call = call;
-        this.memory = call.memory(MemoryBudgets.Budget.CALLS).reserve();
+        this.memory = call.memory(MemoryBudgets.Budget.REQUESTS).reserve();
     }
 
     @Override

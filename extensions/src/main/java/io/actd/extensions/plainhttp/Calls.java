@@ -2,7 +2,6 @@ package io.actd.extensions.plainhttp;
 
 import com.google.protobuf.Message;
 import io.actd.grpc.call.Metadata;
-import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.AuthenticateResponse;
@@ -13,6 +12,7 @@ import io.actd.requests.RpcMethod;
 import io.actd.requests.service.RpcMethods;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -43,8 +43,8 @@ record Calls(RequestProcessor processor) {
         var caller = metadata.caller(request.http());
         // The connection no longer accounts for a body that has arrived completely.
         var body =
-                caller.memory(MemoryBudgets.Budget.REQUESTS, processor.memory()).reserve();
-        if (!body.tryResize(request.http().entity().getContentLengthOption().orElse(0)))
+                caller.requestMemory(Objects.requireNonNullElse(caller.origin().memory(), processor.memory()));
+        if (!body.tryGrowTo(request.http().entity().getContentLengthOption().orElse(0)))
             throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
         return unary(RpcMethods.AUTHENTICATE, login, caller, AuthenticateResponse.class)
                 .handle((response, failure) -> {

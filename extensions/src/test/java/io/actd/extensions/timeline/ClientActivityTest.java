@@ -97,7 +97,7 @@ class ClientActivityTest {
                 "the waiter",
                 () -> server.member()
                                 .memory()
-                                .of(MemoryBudgets.Budget.OPEN_CALLS)
+                                .of(MemoryBudgets.Budget.LONG_LIVED)
                                 .usedBytes()
                         > 0);
         locks.unlock(UnlockRequest.newBuilder().setKey(copyFromUtf8("lock/1")).build())

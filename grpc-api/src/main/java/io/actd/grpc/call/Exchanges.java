@@ -1,9 +1,9 @@
 package io.actd.grpc.call;
 
-import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;
+import io.actd.requests.memory.ClientMemory;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Ties calls and their responses to an HTTP exchange. A server other than actd's does not know these attributes. */
 public final class Exchanges {
     /** The request attribute with the connection's share of the member's memory. */
-    public static final AttributeKey<MemoryBudgets> MEMORY = AttributeKey.create("memory", MemoryBudgets.class);
+    public static final AttributeKey<ClientMemory> MEMORY = AttributeKey.create("memory", ClientMemory.class);
 
     /** The request attribute that tells when the exchange ends. */
     public static final AttributeKey<Caller.Lifetime> LIFETIME = AttributeKey.create("lifetime", Caller.Lifetime.class);

@@ -8,6 +8,7 @@ import io.actd.protocol.EtcdError;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.RpcException;
+import io.actd.requests.memory.ClientMemory;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
@@ -28,7 +29,7 @@ import org.apache.pekko.util.ByteString;
  * @param memory accounts for bodies that arrive in chunks
  * @param requestTimeout how long a body may take to arrive completely
  */
-record RequestBodyReader(int maxBytes, MemoryBudgets memory, Duration requestTimeout, Materializer materializer) {
+record RequestBodyReader(int maxBytes, ClientMemory memory, Duration requestTimeout, Materializer materializer) {
     /** Malformed client input is not a server error, so it is not logged. */
     private static final Attributes NO_LOG =
             Attributes.createLogLevels(Attributes.logLevelOff(), Attributes.logLevelOff(), Attributes.logLevelOff());

@@ -5,6 +5,7 @@ import io.actd.protocol.EtcdError;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.RpcException;
+import io.actd.requests.memory.ClientMemory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,7 +23,7 @@ import org.apache.pekko.util.ByteString;
  * @param requestTimeout how long a body may take to arrive completely
  */
 public record BodyReader(
-        int maxBytes, GrpcStatus tooLarge, MemoryBudgets memory, Duration requestTimeout, Materializer materializer) {
+        int maxBytes, GrpcStatus tooLarge, ClientMemory memory, Duration requestTimeout, Materializer materializer) {
     /** Returns the body. The stage fails with {@link RpcException}. */
     public CompletionStage<ByteString> read(HttpRequest request, Caller caller) {
         if (request.entity() instanceof HttpEntity.Strict strict

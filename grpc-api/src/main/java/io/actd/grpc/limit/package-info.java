@@ -1,7 +1,4 @@
-/**
- * Limits on the connections of clients and on what they send. {@link io.actd.grpc.limit.ClientLimits} counts clients that exceed
- * them.
- */
+/** Collects the bytes of requests within limits of size, memory and time. */
 @NullMarked
 package io.actd.grpc.limit;
 

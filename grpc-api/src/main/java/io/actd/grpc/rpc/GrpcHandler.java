@@ -22,6 +22,7 @@ import io.actd.requests.RequestProcessor;
 import io.actd.requests.ResponseWriter;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
+import io.actd.requests.memory.ClientMemory;
 import io.actd.requests.service.RpcMethods;
 import java.time.Duration;
 import java.util.List;
@@ -79,7 +80,7 @@ public final class GrpcHandler {
     private final SharedKillSwitch shutdown = KillSwitches.shared("health");
     private final int maxBytes;
     private final Materializer materializer;
-    private final MemoryBudgets memory;
+    private final ClientMemory memory;
     private final Executor inflater;
 
     private final Duration requestTimeout;
@@ -242,15 +243,8 @@ public final class GrpcHandler {
             if (encoding.equals(GrpcHeaders.IDENTITY))
                 return CompletableFuture.completedFuture(FrameValidator.single(strict.data(), encoding, maxBytes));
             // A few bytes can take milliseconds to decompress, which must not block the event loop.
-            var held = reserve(
-                    request, MemoryBudgets.Budget.REQUESTS, strict.data().length());
             return CompletableFuture.supplyAsync(
-                    () -> {
-                        try (held) {
-                            return FrameValidator.single(strict.data(), encoding, maxBytes);
-                        }
-                    },
-                    inflater);
+                    () -> FrameValidator.single(strict.data(), encoding, maxBytes), inflater);
         }
         return frames(request, encoding, maxBytes, 1)
                 .runFold(ByteString.emptyByteString(), ByteString::concat, materializer)

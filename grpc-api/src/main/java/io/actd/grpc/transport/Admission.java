@@ -2,8 +2,12 @@ package io.actd.grpc.transport;
 
 import com.google.common.primitives.Longs;
 import io.actd.grpc.call.Metadata;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.requests.Call;
+import io.actd.requests.Caller;
 import io.actd.requests.RpcException;
+import io.actd.requests.memory.ConnectionShare;
 import io.actd.requests.scheduler.Flow;
 import io.actd.requests.scheduler.Requester;
 import io.actd.statemachine.operation.Operation.Priority;
@@ -15,31 +19,35 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one request from its head to its handler. Each step is skipped unless the request has to wait:
+ * Takes one request from its head to its handler. This is the only place where a request waits for its own memory. Each step is
+ * skipped unless the request has to wait:
  *
  * <ol>
- *   <li>An incomplete unary request waits for the memory of its whole body, and only then may its client send the rest. So partly
- *       received requests never wait for each other.
+ *   <li>The request waits until its client has memory for the whole call, which follows from the declared size of the body.
+ *   <li>Only then may the client send the rest of the body. So partly received requests never wait for each other.
  *   <li>The complete request waits for its turn on the event loop.
- *   <li>It waits until its client has memory for another call.
  * </ol>
  *
- * <p>Confined to the event loop.
+ * <p>The call then takes over the reservation (see {@link Caller.Lifetime}). Confined to the event loop.
  */
 final class Admission implements Requester {
     /** The heap of a waiting request, apart from its head and body. */
     private static final int WAITING_BYTES = 512;
 
+    /** Admission leaves this much of a share free for requests that cannot wait, such as the messages of a stream. */
+    private static final int SPARE_BYTES = 24 << 10;
+
     private enum Step {
         RECEIVING,
-        AWAITING_BODY_MEMORY,
+        /** The client has yet to send a part of the body. */
+        INCOMPLETE_AWAITING_MEMORY,
         COLLECTING,
+        COMPLETE_AWAITING_MEMORY,
         AWAITING_TURN,
-        AWAITING_CALL_MEMORY,
         DONE;
 
         boolean isQueued() {
-            return this == AWAITING_BODY_MEMORY || this == AWAITING_TURN || this == AWAITING_CALL_MEMORY;
+            return this == INCOMPLETE_AWAITING_MEMORY || this == COMPLETE_AWAITING_MEMORY || this == AWAITING_TURN;
         }
     }
 
@@ -50,6 +58,11 @@ final class Admission implements Requester {
     private final ClientConnection connection;
     private final RequestClassifier.Route route;
 
+    private final ConnectionShare share;
+    /** Empty until the request is admitted. */
+    private final MemoryBudgets.Reservation memory;
+
+    private boolean handedOver;
     private Step step = Step.RECEIVING;
     private boolean counted;
     private long sinceNanos;
@@ -65,6 +78,8 @@ final class Admission implements Requester {
         this.head = head;
         this.route = connection.port.classifier.route(head);
         this.sender = connection.sender(head.token(), route.priority());
+        this.share = sender.memory().of(Budget.REQUESTS);
+        this.memory = share.reserve();
     }
 
     boolean isUnary() {
@@ -73,30 +88,65 @@ final class Admission implements Requester {
 
     /** Continues with the bytes that have arrived. May be repeated. */
     void advance() {
-        if (step.compareTo(Step.AWAITING_TURN) >= 0) return;
-        if (exchange.body.isComplete()) awaitTurn();
-        else if (step == Step.RECEIVING) receive();
-        else if (exchange.body.isTooLong()) exchange.handle(0);
+        if (step.compareTo(Step.COMPLETE_AWAITING_MEMORY) >= 0) return;
+        var body = exchange.body;
+        if (step == Step.COLLECTING) {
+            if (body.isTooLong()) exchange.handle();
+            else if (body.isComplete()) awaitTurn();
+        } else if (body.isComplete()) {
+            admitComplete();
+        } else if (step == Step.RECEIVING) {
+            admitIncomplete();
+        }
     }
 
-    private void receive() {
+    private void admitComplete() {
+        if (step != Step.RECEIVING) enter(Step.RECEIVING); // the body has arrived while the request waited
+        int bytes = exchange.body.receivedBytes();
+        var queue = connection.queues.complete;
+        BooleanSupplier tryAdmit = () -> !yieldsToUpload() && tryReserve(bytes, SPARE_BYTES);
+        if (!queue.hasWaiters(share) && tryAdmit.getAsBoolean()) awaitTurn();
+        else if (route.priority() == Priority.STATUS) exchange.handle();
+        else if (tryCount()) await(Step.COMPLETE_AWAITING_MEMORY, queue.await(this, share, tryAdmit), this::awaitTurn);
+        else if (tryReserve(bytes, 0)) exchange.handle();
+        else exchange.fail(RpcException.noMemory());
+    }
+
+    /** A flood of small requests would never leave room for a large one, so it pauses until one upload of its connection runs. */
+    private boolean yieldsToUpload() {
+        return connection.queues.incomplete.hasWaiters(share) && connection.uploadBytes == 0 && !share.isNearlyUnused();
+    }
+
+    private void admitIncomplete() {
         long bytes = declaredBytes();
-        if (!isUnary() || bytes > route.maxBodyBytes()) {
-            exchange.handle(0); // the handler reads it as a stream, or knows the error
-        } else if (!tryCount()) {
-            exchange.fail(RpcException.noMemory());
-        } else if (bytes < 0) {
-            startTimer();
-        } else {
-            var share = sender.memory().of(Budget.REQUESTS);
-            BooleanSupplier reserve = () -> exchange.body.tryCollect((int) bytes, share);
-            if (!connection.queues.bodies.hasWaiters(share) && reserve.getAsBoolean()) collect((int) bytes);
-            else
-                await(
-                        Step.AWAITING_BODY_MEMORY,
-                        connection.queues.bodies.await(this, share, reserve),
-                        () -> collect((int) bytes));
-        }
+        var queue = connection.queues.incomplete;
+        // Uploads can stall, so those of a connection leave as much free as they hold.
+        BooleanSupplier tryAdmit = () -> tryReserve(bytes, SPARE_BYTES + connection.uploadBytes);
+        Runnable collect = () -> collect((int) bytes);
+        if (!isUnary() || bytes > route.maxBodyBytes()) exchange.handle(); // it reads a stream, or knows the error
+        else if (!tryCount()) exchange.fail(RpcException.noMemory());
+        else if (bytes < 0) startTimer();
+        else if (!queue.hasWaiters(share) && tryAdmit.getAsBoolean()) collect.run();
+        else if (route.priority() == Priority.STATUS && bytes <= WAITING_BYTES) collect.run();
+        else await(Step.INCOMPLETE_AWAITING_MEMORY, queue.await(this, share, tryAdmit), collect);
+    }
+
+    /** Reserves the memory of the call if that leaves {@code spareBytes} free. The head counts too, because a key can be in the path. */
+    private boolean tryReserve(long bodyBytes, long spareBytes) {
+        long bytes = head.sizeBytes() + Call.CALL_BYTES + bodyBytes;
+        long operationBytes = route.operationBytes(bodyBytes);
+        // The call of a txn returns most of the estimate for its operations, so that counts as spare.
+        return share.hasRoom(bytes + Math.max(spareBytes, operationBytes)) && memory.tryResize(bytes + operationBytes);
+    }
+
+    private void await(Step waiting, CompletableFuture<?> turn, Runnable next) {
+        enter(waiting);
+        waiter = turn;
+        turn.whenComplete((granted, overload) -> {
+            if (step != waiting) return;
+            if (overload == null) next.run();
+            else exchange.fail(RpcException.of(overload));
+        });
     }
 
     /** Returns -1 until gRPC's prefix has arrived, and {@link Long#MAX_VALUE} for a body without a length. */
@@ -108,6 +158,7 @@ final class Admission implements Requester {
 
     private void collect(int bytes) {
         enter(Step.COLLECTING);
+        exchange.body.collectWhole(bytes);
         startTimer();
         exchange.allow(bytes);
     }
@@ -119,29 +170,17 @@ final class Admission implements Requester {
     }
 
     private void awaitTurn() {
-        if (connection.queues.tryStart() || !tryCount()) {
-            awaitCallMemory();
+        if (connection.queues.tryStart()) {
+            exchange.handle();
             return;
         }
         enter(Step.AWAITING_TURN);
         connection.queues.startLater(flow(), () -> {
-            if (step == Step.AWAITING_TURN) awaitCallMemory();
+            if (step == Step.AWAITING_TURN) exchange.handle();
         });
     }
 
-    private void awaitCallMemory() {
-        var share = sender.memory().of(Budget.CALLS);
-        long bytes = route.callBytes(exchange.body.receivedBytes());
-        if (!connection.queues.calls.hasWaiters(share) && share.hasRoom(bytes)) exchange.handle(bytes);
-        else if (route.priority() == Priority.STATUS || !tryCount()) exchange.handle(0);
-        else
-            await(
-                    Step.AWAITING_CALL_MEMORY,
-                    connection.queues.calls.await(this, share, () -> share.hasRoom(bytes)),
-                    () -> exchange.handle(bytes));
-    }
-
-    /** Accounts for the request while it waits. False if there is no memory for that. */
+    /** Charges the request to its connection while it waits to be admitted. False if there is no memory for that. */
     private boolean tryCount() {
         if (!counted) {
             if (!exchange.tryHold(WAITING_BYTES)) return false;
@@ -152,19 +191,17 @@ final class Admission implements Requester {
         return exchange.body.tryReserve();
     }
 
-    private void await(Step waiting, CompletableFuture<?> memory, Runnable next) {
-        enter(waiting);
-        waiter = memory;
-        memory.whenComplete((granted, overload) -> {
-            if (step != waiting) return;
-            if (overload == null) next.run();
-            else exchange.fail(RpcException.of(overload));
-        });
+    /** Offers the memory of the request to its call. Returns false if the request has none. */
+    boolean handOverMemory(Caller.Lifetime lifetime) {
+        handedOver = memory.bytes() > 0;
+        if (handedOver) lifetime.admitted().set(memory);
+        return handedOver;
     }
 
-    /** Leaves all queues. */
+    /** Leaves all queues, and releases the memory unless it was handed over. */
     void close() {
         enter(Step.DONE);
+        if (!handedOver) memory.close();
     }
 
     /** Returns the time in the queues that the request has left. */
@@ -192,10 +229,11 @@ final class Admission implements Requester {
 
     private void count(Step waiting, int change) {
         switch (waiting) {
-            case AWAITING_BODY_MEMORY -> exchange.addWaitingBodies(change);
+            case INCOMPLETE_AWAITING_MEMORY -> exchange.addWaitingBodies(change);
+            case COLLECTING -> connection.uploadBytes += change * memory.bytes();
+            case COMPLETE_AWAITING_MEMORY -> connection.addAwaitingMemory(change, sender);
             case AWAITING_TURN -> connection.addAwaitingTurn(change);
-            case AWAITING_CALL_MEMORY -> connection.addAwaitingMemory(change, sender);
-            case RECEIVING, COLLECTING, DONE -> {}
+            case RECEIVING, DONE -> {}
         }
     }
 

@@ -3,6 +3,7 @@ package io.actd.grpc.transport;
 import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.Limit;
+import io.actd.requests.memory.ClientMemory;
 import io.actd.requests.scheduler.Client;
 import io.actd.statemachine.operation.Operation;
 import io.netty.buffer.ByteBuf;
@@ -10,6 +11,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -51,7 +53,7 @@ final class ClientConnection extends ChannelDuplexHandler {
     private static final int MAX_CACHED_TOKEN_CHARS = 2048;
 
     /** The client that sends requests with this token, and its view of the memory. */
-    record Sender(@Nullable String token, boolean privileged, Client client, MemoryBudgets memory) {}
+    record Sender(@Nullable String token, boolean privileged, Client client, ClientMemory memory) {}
 
     final LoopQueues queues;
     final ClientPort port;
@@ -68,7 +70,10 @@ final class ClientConnection extends ChannelDuplexHandler {
     /** A decoder may buffer this much without being counted, so that an ordinary HTTP/2 frame never closes the connection. */
     int uncountedBytes = 32 << 10;
 
-    private final MemoryBudgets addressMemory;
+    /** The memory of the admitted requests whose bodies are still arriving. */
+    long uploadBytes;
+
+    private final ClientMemory addressMemory;
 
     /** That of the last request. Most connections have only one. */
     private @Nullable Sender sender;
@@ -129,8 +134,8 @@ final class ClientConnection extends ChannelDuplexHandler {
     }
 
     /**
-     * Stops reading if further requests could soon not be queued any more. Unsent responses need the client's WINDOW_UPDATE frames, so a
-     * connection that has any reads on.
+     * Changes the number of complete requests that wait for memory, and stops reading if further ones could soon not be queued.
+     * Unsent responses need the client's WINDOW_UPDATE frames, so a connection that has any reads on.
      */
     void addAwaitingMemory(int change, Sender of) {
         awaitingMemory += change;
@@ -160,7 +165,15 @@ final class ClientConnection extends ChannelDuplexHandler {
     }
 
     void onHandshakeFailure(Throwable cause) {
-        port.limits.onHandshakeFailure(client, cause);
+        // Netty's message for plaintext contains all received bytes, which may include a password.
+        var reason = cause instanceof NotSslRecordException
+                ? "first record does not look like a TLS handshake"
+                : Objects.toString(cause.getMessage(), "EOF");
+        if (!port.handshakeWarnings.tryAcquire()) return;
+        log.atWarn()
+                .addKeyValue("remote-addr", client)
+                .addKeyValue("error", reason)
+                .log("rejected connection on client endpoint");
     }
 
     /** A decoder has produced a message, so it no longer buffers the bytes of earlier reads. */
@@ -221,7 +234,7 @@ final class ClientConnection extends ChannelDuplexHandler {
 
     /** Acquires memory for an optimization, which gets at most a quarter of the limit for all connections. Thread-safe. */
     boolean tryAcquireSpare(MemoryBudgets.Share share, int bytes) {
-        var all = port.memory.of(MemoryBudgets.Budget.CONNECTIONS);
+        var all = port.memory.total(MemoryBudgets.Budget.CONNECTIONS);
         return all.usedBytes() + bytes <= all.limitBytes() / 4 && share.tryAcquire(bytes);
     }
 

@@ -1,11 +1,13 @@
 package io.actd.grpc.transport;
 
+import com.google.common.util.concurrent.RateLimiter;
 import io.actd.actors.member.MemberApi;
 import io.actd.grpc.config.ApiConfig;
-import io.actd.grpc.limit.ClientLimits;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.Limit;
+import io.actd.requests.LimitReporter;
+import io.actd.requests.memory.ClientMemory;
 import io.actd.requests.scheduler.FairPool;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -83,8 +85,8 @@ public final class ClientPort {
     final ListenEndpoint endpoint;
     final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
     final PortSettings settings;
-    final MemoryBudgets memory;
-    final ClientLimits limits;
+    final ClientMemory memory;
+    final LimitReporter limits;
     final Materializer materializer;
 
     final RequestClassifier classifier;
@@ -97,6 +99,9 @@ public final class ClientPort {
 
     /** A connection has at most one task in its queue. */
     final FairPool handshakes = new FairPool(THREADS, handshakeThreads, Clock.system());
+
+    /** At most ten failed TLS handshakes are logged per second. */
+    final RateLimiter handshakeWarnings = RateLimiter.create(10);
 
     private final ConnectionLimit connectionLimit;
     private final Map<EventExecutor, LoopQueues> queues = new HashMap<>();
@@ -134,24 +139,25 @@ public final class ClientPort {
             RequestClassifier classifier,
             ActorSystem<?> system,
             ApiConfig config,
-            MemoryBudgets memory,
-            ClientLimits limits)
+            ClientMemory memory,
+            LimitReporter limits)
             throws IOException {
         this.endpoint = endpoint;
         this.handler = handler;
         this.settings = new PortSettings(
                 system.settings().config(),
                 config.connections(),
-                memory.of(MemoryBudgets.Budget.CONNECTIONS).limitBytes());
+                memory.total(MemoryBudgets.Budget.CONNECTIONS).limitBytes());
         this.classifier = classifier;
         this.decoder = system.dispatchers().lookup(MemberApi.CLIENT_DISPATCHER);
-        this.connectionLimit = new ConnectionLimit(settings.maxConnections);
+        this.connectionLimit = new ConnectionLimit(
+                settings.maxConnections, config.connections().maxPerAddress());
         for (var loop : loops)
             queues.put(
                     loop,
                     new LoopQueues(
                             loop,
-                            memory,
+                            memory.total(MemoryBudgets.Budget.REQUESTS),
                             this::isMemoryScarce,
                             system.settings().config()));
         this.memory = memory;
@@ -210,13 +216,6 @@ public final class ClientPort {
     }
 
     private void serve(Channel channel) {
-        if (channel.remoteAddress() instanceof InetSocketAddress client) {
-            if (!limits.tryAddConnection(client)) {
-                channel.close();
-                return;
-            }
-            channel.closeFuture().addListener(done -> limits.removeConnection(client));
-        }
         var excess = connectionLimit.add(ClientConnection.addressOf(channel), channel);
         if (excess != null) {
             limits.onExceeded(
@@ -243,7 +242,7 @@ public final class ClientPort {
 
     /** Whether connections with waiting requests should slow down their clients. */
     boolean isMemoryScarce() {
-        var all = memory.of(MemoryBudgets.Budget.CONNECTIONS);
+        var all = memory.total(MemoryBudgets.Budget.CONNECTIONS);
         return all.usedBytes() > all.limitBytes() / 2;
     }
 

@@ -2,6 +2,7 @@ package io.actd.grpc.transport;
 
 import io.actd.requests.scheduler.Client;
 import io.netty.channel.Channel;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -14,23 +15,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the connections of a port. When it is full, the address with the most connections loses its newest one, so that no client can
+ * Limits the connections of a port, in total and for each IP address. When the port is full, the address with the most connections loses its newest one, so that no client can
  * keep the others out. Thread-safe.
  */
 final class ConnectionLimit {
     private final int maxConnections;
+    private final int maxPerAddress;
 
     // Guarded by this.
     private final Map<Client, SequencedSet<Channel>> byAddress = new HashMap<>();
     private final NavigableMap<Integer, SequencedSet<Client>> byCount = new TreeMap<>();
     private int open;
 
-    ConnectionLimit(int maxConnections) {
+    /** @param maxPerAddress 0 for no limit */
+    ConnectionLimit(int maxConnections, int maxPerAddress) {
+        this.maxPerAddress = maxPerAddress == 0 ? Integer.MAX_VALUE : maxPerAddress;
         this.maxConnections = maxConnections;
     }
 
     /** Counts a connection until it closes. Returns the one to close, which may be the new one; null if there is room. */
     synchronized @Nullable Channel add(Client address, Channel channel) {
+        var own = byAddress.get(address);
+        if (own != null && own.size() >= maxPerAddress && address.id() instanceof InetAddress) return channel;
         update(address, channels -> channels.add(channel));
         channel.closeFuture().addListener(closed -> update(address, channels -> channels.remove(channel)));
         if (open <= maxConnections) return null;

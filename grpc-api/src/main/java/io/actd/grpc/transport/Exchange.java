@@ -141,17 +141,19 @@ abstract class Exchange {
     /** Ends the admission. The handler finds the failure in the body, and responds in its own format. */
     final void fail(Throwable cause) {
         body.fail(cause);
-        handle(0);
+        handle();
     }
 
-    /** @param admittedBytes see {@link Caller.Lifetime} */
-    final void handle(long admittedBytes) {
+    /** Ends the admission, and passes the request to the handler. */
+    final void handle() {
         var admitted = admission;
         if (admitted == null) return;
+        boolean hasMemory = !body.isDiscarding() && admitted.handOverMemory(lifetime);
         endAdmission();
         if (!body.isComplete()) allow(0);
         if ((!body.isComplete() || body.isDiscarding()) && !tryReserveStreamMemory()) {
             body.discard();
+            lifetime.releaseAdmitted();
             admitted.recordUnserved(true);
             var status = RpcException.noMemory().status();
             var response = GrpcResponses.failed(status);
@@ -160,14 +162,16 @@ abstract class Exchange {
         }
         // The call of a stream starts without its body, and records the failure itself.
         if (body.isRejected() && admitted.isUnary()) admitted.recordUnserved(true);
-        var budgets = admitted.sender.memory();
         var template = template().addAttribute(Exchanges.LIFETIME, lifetime.afterQueuing(admitted.queuedNanos()));
-        if (memory != connection.memory) template = template.addAttribute(Exchanges.MEMORY, budgets);
+        if (memory != connection.memory) template = template.addAttribute(Exchanges.MEMORY, admitted.sender.memory());
         try {
-            boolean large = admittedBytes > 0 && body.receivedBytes() > MAX_DECODED_ON_LOOP_BYTES;
+            boolean large = hasMemory && body.receivedBytes() > MAX_DECODED_ON_LOOP_BYTES;
             var request = admitted.head.toRequest(template, body::entity);
-            var response = large ? callOffLoop(request, admittedBytes, budgets) : call(request, admittedBytes);
+            var response = large
+                    ? callOffLoop(request)
+                    : connection.port.handler.apply(request).toCompletableFuture();
             if (response.isDone()) {
+                lifetime.releaseAdmitted();
                 respond(response.join());
             } else {
                 pending = true;
@@ -175,29 +179,13 @@ abstract class Exchange {
                 response.thenAccept(this::respondLater);
             }
         } catch (RequestHead.RejectedException e) {
+            lifetime.releaseAdmitted();
             reject(e);
         }
     }
 
-    private CompletableFuture<HttpResponse> call(HttpRequest request, long admittedBytes) {
-        lifetime.admittedBytes().setRelease(admittedBytes);
-        var response = connection.port.handler.apply(request).toCompletableFuture();
-        lifetime.admittedBytes().setRelease(0);
-        return response;
-    }
-
-    /** Holds the memory of the call until that has reserved its own. */
-    private CompletableFuture<HttpResponse> callOffLoop(
-            HttpRequest request, long admittedBytes, MemoryBudgets budgets) {
-        var held = budgets.of(MemoryBudgets.Budget.CALLS).reserve();
-        held.resize(admittedBytes);
-        return CompletableFuture.supplyAsync(
-                        () -> {
-                            try (held) {
-                                return call(request, admittedBytes);
-                            }
-                        },
-                        connection.port.decoder)
+    private CompletableFuture<HttpResponse> callOffLoop(HttpRequest request) {
+        return CompletableFuture.supplyAsync(() -> connection.port.handler.apply(request), connection.port.decoder)
                 .thenCompose(response -> response);
     }
 
@@ -230,6 +218,7 @@ abstract class Exchange {
     }
 
     private void respondLater(HttpResponse response) {
+        lifetime.releaseAdmitted();
         boolean open = connection.execute(() -> {
             pending = false;
             addUnhandled(-1);

@@ -29,11 +29,10 @@ final class LoopQueues {
 
     private static final int MAX_QUEUED = 4096;
 
-    /** Requests that wait for memory to receive their bodies. */
-    final MemoryQueue bodies;
-
-    /** Complete requests that wait for the memory of a call. */
-    final MemoryQueue calls;
+    /** The requests that wait for memory before their clients may send the rest of their bodies. */
+    final MemoryQueue incomplete;
+    /** The complete requests that wait for memory. They have their own queue, so that no stalled upload holds them up. */
+    final MemoryQueue complete;
 
     private final EventExecutor loop;
     private final BooleanSupplier memoryIsScarce;
@@ -43,12 +42,12 @@ final class LoopQueues {
     private int started;
     private boolean iterationScheduled;
 
-    LoopQueues(EventExecutor loop, MemoryBudgets memory, BooleanSupplier memoryIsScarce, Config config) {
+    LoopQueues(EventExecutor loop, MemoryBudgets.Pool requestMemory, BooleanSupplier memoryIsScarce, Config config) {
         this.loop = loop;
         this.memoryIsScarce = memoryIsScarce;
         Executor unlessClosed = task -> ClientConnection.execute(loop, task);
-        this.bodies = new MemoryQueue(memory.of(MemoryBudgets.Budget.REQUESTS), config, unlessClosed, Clock.system());
-        this.calls = new MemoryQueue(memory.of(MemoryBudgets.Budget.CALLS), config, unlessClosed, Clock.system());
+        this.incomplete = new MemoryQueue(requestMemory, config, unlessClosed, Clock.system());
+        this.complete = new MemoryQueue(requestMemory, config, unlessClosed, Clock.system());
     }
 
     /** Returns whether a request may start at once, and counts it if so. */

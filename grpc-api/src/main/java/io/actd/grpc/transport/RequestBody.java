@@ -21,7 +21,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of a request that the handler has not read yet. They count as memory of the connection, unless the whole body is reserved. */
+/** The bytes of a request that the handler has not read yet. They count as memory of the connection, unless the request is admitted. */
 final class RequestBody {
     /** The array for a whole body is allocated once this fraction has arrived, so that a mere length costs nothing. */
     private static final int GROWTH = 16;
@@ -33,8 +33,8 @@ final class RequestBody {
 
     private RequestBuffer unread;
 
-    /** Has the declared size of the body while that is collected. Any excess goes to {@link #unread}. */
-    private MemoryBudgets.@Nullable Reservation whole;
+    /** The declared size of the body while that is collected, and otherwise -1. Any excess goes to {@link #unread}. */
+    private int wholeBytes = -1;
 
     private byte[] collected = EMPTY;
     private int collectedBytes;
@@ -75,20 +75,15 @@ final class RequestBody {
         return unread.tryReserve(0);
     }
 
-    /** Reserves memory for the whole body, and collects it in one array from now on. False if there is no memory. */
-    boolean tryCollect(int bytes, MemoryBudgets.Share memory) {
-        var reservation = memory.reserve();
-        if (!reservation.tryResize(bytes)) return false;
-        whole = reservation;
-        collect(
-                Unpooled.wrappedBuffer(
-                        unread.take(Math.min(bytes, unreadBytes())).toArrayUnsafe()),
-                bytes);
+    /** Collects the body in one array from now on. The caller has reserved the memory for it. */
+    void collectWhole(int bytes) {
+        wholeBytes = bytes;
+        collect(Unpooled.wrappedBuffer(
+                unread.take(Math.min(bytes, unreadBytes())).toArrayUnsafe()));
         unread.tryReserve(0);
-        return true;
     }
 
-    private void collect(ByteBuf bytes, int wholeBytes) {
+    private void collect(ByteBuf bytes) {
         int length = Math.min(bytes.readableBytes(), wholeBytes - collectedBytes);
         int needed = collectedBytes + length;
         if (needed > collected.length)
@@ -101,7 +96,7 @@ final class RequestBody {
 
     /** Whether the client has sent more than it has declared. */
     boolean isTooLong() {
-        return whole != null && unreadBytes() > 0;
+        return wholeBytes >= 0 && unreadBytes() > 0;
     }
 
     /** Discards the body. Its reader gets the failure. */
@@ -129,7 +124,7 @@ final class RequestBody {
 
     /** Copies the bytes. False if there is no memory for them. */
     boolean add(ByteBuf bytes, boolean last) {
-        if (whole != null) collect(bytes, (int) whole.bytes());
+        if (wholeBytes >= 0) collect(bytes);
         int length = bytes.readableBytes();
         if (discarding) {
             exchange.onConsumed(length);
@@ -184,12 +179,11 @@ final class RequestBody {
 
     private ByteString take() {
         var bytes = unread.take(unreadBytes());
-        if (whole != null) {
+        if (wholeBytes >= 0) {
             bytes = ByteString.fromArrayUnsafe(collected, 0, collectedBytes).concat(bytes);
             collected = EMPTY;
             collectedBytes = 0;
-            whole.close();
-            whole = null;
+            wholeBytes = -1;
         }
         unread.clear();
         if (!bytes.isEmpty()) exchange.onConsumed(bytes.length());

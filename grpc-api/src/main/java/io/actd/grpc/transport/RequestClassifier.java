@@ -23,9 +23,9 @@ public final class RequestClassifier {
 
     /** @param maxBodyBytes up to this size the body is collected before the handler gets it; 0 if it is a stream */
     record Route(Priority priority, long maxBodyBytes, boolean isTxn) {
-        /** Estimates the memory of a call. A txn takes more for each operation, of which the default limits allow 384 on one level. */
-        long callBytes(long bodyBytes) {
-            return bodyBytes + Math.clamp(isTxn ? 16 * bodyBytes : 0, 24 << 10, 64 << 10);
+        /** Estimates the memory for the operations of a txn, of which the default limits allow 384 on one level. */
+        long operationBytes(long bodyBytes) {
+            return isTxn ? Math.clamp(16 * bodyBytes, 24 << 10, 64 << 10) : 0;
         }
     }
 

@@ -11,12 +11,12 @@ import ch.qos.logback.core.AppenderBase;
 import io.actd.grpc.TestApiConfig;
 import io.actd.grpc.TestServer;
 import io.actd.grpc.TrafficType;
-import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.recorded.Certificates;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.LimitReporter;
+import io.actd.requests.memory.ClientMemory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -108,8 +108,8 @@ class ClientPortTest {
                     RequestClassifier.BY_ADDRESS,
                     member.system(),
                     config,
-                    MemoryBudgets.ofHeap(4L << 30),
-                    new ClientLimits(10, new LimitReporter(ApiMetrics.NONE, Clock.system())));
+                    ClientMemory.of(MemoryBudgets.ofHeap(4L << 30)),
+                    new LimitReporter(ApiMetrics.NONE, Clock.system()));
             try {
                 other.connect(new InetSocketAddress("127.0.0.1", port.port()));
                 busy.setSendBufferSize(1 << 20);
@@ -155,7 +155,7 @@ class ClientPortTest {
             }
         };
         appender.start();
-        var logger = (Logger) LoggerFactory.getLogger(ClientLimits.class);
+        var logger = (Logger) LoggerFactory.getLogger(ClientConnection.class);
         logger.addAppender(appender);
         try {
             int port = member.api()

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ConnectionLimitTest {
     @Test
     void fullPort_closesTheNewestConnectionOfTheLargestAddress() {
-        var limit = new ConnectionLimit(3);
+        var limit = new ConnectionLimit(3, 0);
         var greedy = new Client(Client.Kind.ADDRESS, "greedy");
         var operator = new Client(Client.Kind.ADDRESS, "operator");
         var channels = Stream.generate(EmbeddedChannel::new).limit(7).toList();

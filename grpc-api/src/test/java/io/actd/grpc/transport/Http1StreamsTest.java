@@ -139,7 +139,7 @@ class Http1StreamsTest {
         assertTrue(message().contains("canceled"));
 
         socket.close();
-        var memory = server.member().memory().of(MemoryBudgets.Budget.WATCHERS);
+        var memory = server.member().memory().of(MemoryBudgets.Budget.LONG_LIVED);
         TestServer.await("the watch has ended", () -> memory.usedBytes() == 0);
     }
 

@@ -17,8 +17,11 @@ class LoopQueuesTest {
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private final List<String> started = new ArrayList<>();
     private boolean scarce;
-    private final LoopQueues queues =
-            new LoopQueues(loop.eventLoop(), MemoryBudgets.ofHeap(1 << 30), () -> scarce, ConfigFactory.load());
+    private final LoopQueues queues = new LoopQueues(
+            loop.eventLoop(),
+            MemoryBudgets.ofHeap(1 << 30).of(MemoryBudgets.Budget.REQUESTS),
+            () -> scarce,
+            ConfigFactory.load());
 
     private void send(String user, int connections, int requests) {
         for (int i = 0; i < requests; i++) {

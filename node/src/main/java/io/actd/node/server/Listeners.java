@@ -9,7 +9,6 @@ import io.actd.grpc.TrafficType;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.ApiExtensions;
 import io.actd.grpc.http.HttpEndpoints;
-import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.transport.ClientPort;
 import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.grpc.transport.RequestClassifier;
@@ -20,6 +19,7 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.LimitReporter;
 import io.actd.requests.RequestProcessor;
+import io.actd.requests.memory.ClientMemory;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -96,10 +96,9 @@ final class Listeners {
      */
     void openMetrics(Supplier<String> waitReason) throws StartupException {
         var handler = new MetricsHandler(system, () -> endpoints, waitReason);
-        var limits = new ClientLimits(
-                apiConfig.connections().maxPerAddress(), new LimitReporter(metrics.api(), Clock.system()));
+        var limits = new LimitReporter(metrics.api(), Clock.system());
         // Separate budgets, so that an overloaded member still responds to probes.
-        var memory = MemoryBudgets.ofHeap(METRICS_HEAP_BYTES);
+        var memory = ClientMemory.of(MemoryBudgets.ofHeap(METRICS_HEAP_BYTES));
         open(
                 config.urls().metrics(),
                 StatusGate.unrestricted(),

@@ -15,7 +15,6 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
@@ -110,9 +109,9 @@ class DnsServerTest {
     void keyBeyondTheMemoryBudget_isPublishedWhenThereIsRoom() throws IOException {
         for (int i = 0; i < 20; i++) member.put("/full/a/" + i, "{\"Addr\":\"10.0.0." + i + ":80\"}", 0);
         member.put("/full/b/0", "{\"Addr\":\"10.0.1.0:80\"}", 0);
-        var budgets = MemoryBudgets.ofHeap(0).withLimit(Budget.DNS, 10_000);
+        var budgets = MemoryBudgets.ofHeap(0).withLimit(DnsServer.MEMORY, 10_000);
         var environment = new Environment(Clock.system(), new SystemDisk(), new Random(), new Failpoints(), budgets);
-        var memory = budgets.of(Budget.DNS);
+        var memory = budgets.of(DnsServer.MEMORY);
         var metrics = new CountingMetrics();
         var address = new InetSocketAddress("127.0.0.1", Ports.free());
         var settings = new DnsSettings(
@@ -137,7 +136,7 @@ class DnsServerTest {
         member.put("/aged/web/0", "{\"Addr\":\"10.0.1.0:80\"}", 0);
         for (int i = 0; i < 20; i++) member.put("/aged/a/" + i, "{\"Addr\":\"10.0.0." + i + ":80\"}", 0);
         member.put("/aged/web/0", "{\"Addr\":\"10.0.1.1:80\"}", 0);
-        var budgets = MemoryBudgets.ofHeap(0).withLimit(Budget.DNS, 10_000);
+        var budgets = MemoryBudgets.ofHeap(0).withLimit(DnsServer.MEMORY, 10_000);
         var environment = new Environment(Clock.system(), new SystemDisk(), new Random(), new Failpoints(), budgets);
         var metrics = new CountingMetrics();
         var address = new InetSocketAddress("127.0.0.1", Ports.free());
@@ -157,7 +156,7 @@ class DnsServerTest {
         var value = "{\"Addr\":\"10.0.0.1:80\"}";
         for (int i = 0; i < 30; i++) member.put("/shared/m/" + i + "/x".repeat(Math.max(0, 20 - i)) + "/0", value, 0);
         for (var service : List.of("a", "y", "z")) member.put("/shared/" + service + "/x/x/0", value, 0);
-        var budgets = MemoryBudgets.ofHeap(0).withLimit(Budget.DNS, 50_000);
+        var budgets = MemoryBudgets.ofHeap(0).withLimit(DnsServer.MEMORY, 50_000);
         var environment = new Environment(Clock.system(), new SystemDisk(), new Random(), new Failpoints(), budgets);
         var address = new InetSocketAddress("127.0.0.1", Ports.free());
         var settings = new DnsSettings(
@@ -180,7 +179,7 @@ class DnsServerTest {
             await("the others are listed", () -> Stream.of("a", "y", "z").allMatch(published));
             member.put("/shared/new/x/x/0", value, 0);
             await("a new service is published", () -> published.test("new"));
-            assertTrue(budgets.of(Budget.DNS).usedBytes() <= 50_000);
+            assertTrue(budgets.of(DnsServer.MEMORY).usedBytes() <= 50_000);
         } finally {
             server.stop().join();
         }

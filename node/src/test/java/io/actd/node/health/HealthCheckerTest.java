@@ -191,7 +191,7 @@ class HealthCheckerTest {
     void clientsExhaustTheMemoryForCalls_stillRemovesAFailingInstance() {
         member.define(id, 0);
         member.awaitPassing(id);
-        var calls = member.api().memory().of(MemoryBudgets.Budget.CALLS);
+        var calls = member.api().memory().of(MemoryBudgets.Budget.REQUESTS);
         long bytes = calls.limitBytes();
         calls.acquire(bytes);
         try {

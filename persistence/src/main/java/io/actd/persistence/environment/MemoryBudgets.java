@@ -1,83 +1,65 @@
 package io.actd.persistence.environment;
 
-import com.google.common.collect.MapMaker;
-import java.util.EnumSet;
-import java.util.List;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
-import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the heap that one member may use for the data of clients and peers, with a separate limit for each
- * {@link Budget}.
+ * Divides the heap of one member into {@link Budget budgets}, so that no client or peer can exhaust it.
  *
- * <p>Together the limits and their {@link ConnectionShare reserves} leave a tenth of the heap for data that no budget counts.
- * To keep that headroom, the limits for requests, responses and other transient data shrink as {@link Budget#STATE} grows,
- * down to 55 % when it is full.
- *
- * <p>A connection sees the budgets through a {@link #forClient view}, which keeps it from using up the memory of others. Thread-safe.
+ * <p>All budgets together leave a tenth of the heap for data that nobody counts. To keep that headroom, the budgets for
+ * transient data shrink as {@link Budget#STATE} grows, down to 55 % when it is full. Thread-safe.
  */
-@SuppressWarnings("EnumOrdinal") // there is no concurrent EnumMap
 public final class MemoryBudgets {
-    private static final long MIB = 1 << 20;
-
-    /** These budgets cannot release memory on demand, so their limits do not shrink. */
-    private static final Set<Budget> FIXED =
-            EnumSet.of(Budget.STATE, Budget.AUTH, Budget.TOKENS, Budget.CACHE, Budget.DNS);
+    /** The number of members that share the heap of this process. */
+    private static final AtomicInteger MEMBERS_IN_PROCESS = new AtomicInteger();
 
     /**
-     * A category of memory use, with its percentage of the heap and its maximum in MiB. The names are metric labels.
+     * A kind of data, with its percentage of the heap and its maximum in MiB. The names are metric labels.
+     *
+     * <p>Two kinds have separate budgets only if one could otherwise keep the other from making progress. For example, a
+     * request holds memory of its connection while it waits for {@link #REQUESTS}, and holds that while it waits for
+     * {@link #REPLIES}.
      */
     public enum Budget {
-        /** Raft log entries. The limit applies to entries that are kept only for peers. */
-        LOG(5, 256),
-        /** Client requests that are partly received. */
-        REQUESTS(5, 256),
-        /** Client connections: open calls with their metadata, unread requests, and short unsent responses. */
+        /** The key index, and leases with their keys. It must fit twice while a snapshot from the leader is loaded. */
+        STATE(30, Integer.MAX_VALUE),
+        /** Users, roles, permissions and alarms. An operator can still change them when keys have filled {@link #STATE}. */
+        AUTH(3, 128),
+        /** Commands on their way through the Raft log into the store. Each stage has a {@link Part}. */
+        LOG(27, 704),
+        /** Data that is evicted when there is no room for it. Each cache has a {@link Part}. */
+        CACHES(7, 330),
+        /** What client connections buffer: metadata, requests that are not admitted yet, and short unsent responses. */
         CONNECTIONS(5, 512),
-        /** Requests of unary calls and range streams that wait for their response, for example for a read index. */
-        CALLS(4, 256),
-        /** Lock and election waiters, Observe streams and LeaseKeepAlive streams. */
-        OPEN_CALLS(5, 256),
-        /** Keep-alives in progress, beyond the first of each stream. */
-        RENEWALS(1, 3),
-        /** Commands that were accepted from clients and have no response yet. */
-        PROPOSALS(10, 256),
-        /** Outgoing messages to peers that are still in this process. */
-        PEERS(5, 128),
-        /** Records that are applied but not yet durable in the store. */
-        STORE(7, 64),
+        /** Requests of clients, from their admission until they have a response. */
+        REQUESTS(9, 512),
         /** Responses to clients that are not yet written to the socket. */
         REPLIES(10, 512),
-        /** Events queued for slow watchers. */
-        WATCHES(6, 256),
-        /** Open watch streams, their watches, and the requests that will create watches. */
-        WATCHERS(8, 1024),
-        /** Recently written or read key-values, outside the heap. */
-        CACHE(3, 64),
-        /** The records that the DNS server answers from. */
-        DNS(3, 256),
-        /** Simple tokens of authenticated users. */
-        TOKENS(1, 10),
-        /** Users, roles, permissions and alarms. */
-        AUTH(3, 128),
-        /** The key index, and leases with their keys. It must fit twice while a snapshot from the leader is loaded. */
-        STATE(30, Integer.MAX_VALUE);
+        /** Calls that stay open: watches, lock and election waiters, and Observe and LeaseKeepAlive streams. */
+        LONG_LIVED(13, 1280),
+        /** Events that are queued for watchers. When it is full, watches slow down, but no call is rejected. */
+        WATCH_EVENTS(6, 256),
+        /** Keep-alives in progress, beyond the first of each stream. It is small, because it also bounds the lessor's queue. */
+        RENEWALS(1, 3);
 
         private final int heapPercent;
-        private final long maxBytes;
+        private final long maxMib;
 
         Budget(int heapPercent, long maxMib) {
             this.heapPercent = heapPercent;
-            this.maxBytes = maxMib * MIB;
+            this.maxMib = maxMib;
         }
 
         /** Returns the value of the metric label. */
@@ -85,123 +67,109 @@ public final class MemoryBudgets {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        private long limitBytes(long heapBytes) {
-            return Math.min(heapBytes / 100 * heapPercent, maxBytes);
+        /** The others cannot release memory on demand, so their limits do not shrink. */
+        private boolean isTransient() {
+            return this != STATE && this != AUTH && this != CACHES;
         }
     }
 
-    /** The limit and the current usage of one budget, for a member or for one of its connections. */
-    public static sealed class Share permits ConnectionShare {
-        private final LongSupplier processLimitBytes;
-        private final IntSupplier members;
+    /**
+     * A fixed part of a budget, which its owner declares as a constant. It has its own limit, and its usage also counts for
+     * the budget. The percentages of all parts must not exceed that of their budget.
+     */
+    public record Part(Budget budget, String name, int heapPercent, long maxMib) {}
 
-        /** The usage of the member, or of the client to which a connection belongs. */
-        final ConnectionShare.Usage used;
+    /** Memory that can be acquired up to a limit: a whole {@link Pool}, or what one client may use of it. Thread-safe. */
+    public interface Share {
+        /** Returns the limit of the whole pool. */
+        long limitBytes();
 
-        private final Queue<Runnable> releaseListeners;
+        /** Returns the usage. It can exceed the limit after {@link #acquire}, or if a single request is larger than the limit. */
+        long usedBytes();
+
+        /** Acquires bytes if there is room for them. On success the caller must {@link #release} them later. */
+        boolean tryAcquire(long bytes);
+
+        /** Acquires bytes even beyond the limit, for data that was already accepted and must not be dropped. */
+        void acquire(long bytes);
+
+        /** Returns bytes that were acquired from this share. */
+        void release(long bytes);
+
+        /** Returns an empty reservation. */
+        default Reservation reserve() {
+            return reserve(deniedBytes -> {});
+        }
+
+        /** Returns an empty reservation that tells {@code onDenied} each size for which this share has no room. */
+        default Reservation reserve(LongConsumer onDenied) {
+            return new Reservation(this, onDenied);
+        }
+    }
+
+    /** The limit and the usage of one budget, or of one part of it. */
+    public static final class Pool implements Share {
+        private final LongSupplier limitBytes;
+        private final AtomicLong used = new AtomicLong();
+        private final Map<Part, Pool> parts = new ConcurrentHashMap<>();
+        private final Queue<Runnable> releaseListeners = new ConcurrentLinkedQueue<>();
         private volatile @Nullable LongSupplier measured;
 
-        private Share(long processLimitBytes, IntSupplier members) {
-            this(() -> processLimitBytes, members);
+        private Pool(LongSupplier limitBytes) {
+            this.limitBytes = limitBytes;
         }
 
-        Share(Share member, ConnectionShare.Usage client) {
-            this.used = client;
-            this.releaseListeners = member.releaseListeners;
-            this.processLimitBytes = member.processLimitBytes;
-            this.members = member.members;
-        }
-
-        private Share(LongSupplier processLimitBytes, IntSupplier members) {
-            this.used = new ConnectionShare.Usage();
-            this.releaseListeners = new ConcurrentLinkedQueue<>();
-            this.processLimitBytes = processLimitBytes;
-            this.members = members;
-        }
-
-        /** Returns the limit, which is divided among the members that run in this process. */
+        @Override
         public long limitBytes() {
-            return processLimitBytes.getAsLong() / Math.max(1, members.getAsInt());
+            return limitBytes.getAsLong();
         }
 
-        /**
-         * Returns the current usage. It can exceed the limit after {@link #acquire}, or if a single request is larger
-         * than the limit.
-         */
+        @Override
         public long usedBytes() {
             var size = measured;
-            return size == null ? used.totalBytes() : size.getAsLong();
+            long bytes = size == null ? used.get() : size.getAsLong();
+            if (!parts.isEmpty()) for (var part : parts.values()) bytes += part.usedBytes();
+            return bytes;
         }
 
-        /** Reads the usage from {@code size} from now on, for a budget that is measured instead of counted. */
-        public void measureWith(LongSupplier size) {
-            measured = size;
-        }
-
-        /**
-         * Acquires bytes unless that would exceed the limit. On success the caller must {@link #release} them later. An
-         * unused share admits any amount, because otherwise the largest requests could never be served.
-         *
-         * <p>The share of a connection has further limits: see {@link ConnectionShare}.
-         */
+        /** An unused pool admits any amount, because otherwise the largest requests could never be served. */
+        @Override
         public boolean tryAcquire(long bytes) {
-            if (fits(used.main().getAndAdd(bytes), bytes)) return true;
-            used.main().addAndGet(-bytes);
+            long before = used.getAndAdd(bytes);
+            if (before <= 0 || before + bytes <= limitBytes()) return true;
+            used.addAndGet(-bytes);
             return false;
         }
 
-        /** Returns whether {@link #tryAcquire} would succeed now. */
-        public boolean hasRoom(long bytes) {
-            return fits(used.main().get(), bytes);
+        @Override
+        public void acquire(long bytes) {
+            used.addAndGet(bytes);
         }
 
-        /** Returns whether the usage is no more than that of a few small requests. */
-        public boolean isNearlyUnused() {
-            return usedBytes() <= ConnectionShare.SMALL_BYTES;
-        }
-
-        /** Runs the listener once, when anybody next releases bytes of this budget. It must not block or take a lock. */
-        public void onNextRelease(Runnable listener) {
-            releaseListeners.add(listener);
-        }
-
-        final void notifyReleased() {
+        @Override
+        public void release(long bytes) {
+            used.addAndGet(-bytes);
             if (releaseListeners.isEmpty()) return;
-            // Counted, because a listener may register again at once.
+            // The listeners are counted first, because one may register again at once.
             for (int left = releaseListeners.size(); left > 0; left--) {
                 var listener = releaseListeners.poll();
                 if (listener != null) listener.run();
             }
         }
 
-        private boolean fits(long before, long bytes) {
-            return before <= 0 || before + bytes <= limitBytes();
+        /** Runs the listener once, when anybody next releases bytes. It must not block or take a lock. */
+        public void onNextRelease(Runnable listener) {
+            releaseListeners.add(listener);
         }
 
-        /** Acquires bytes even beyond the limit, for data that was already accepted and must not be dropped. */
-        public void acquire(long bytes) {
-            used.main().addAndGet(bytes);
+        /** Reads the usage from {@code size} from now on, for a pool that is measured instead of counted. */
+        public void measureWith(LongSupplier size) {
+            measured = size;
         }
 
-        /** Returns bytes that were acquired from this share. */
-        public void release(long bytes) {
-            acquire(-bytes);
-            notifyReleased();
-        }
-
-        /** Sets the usage, for a budget with a single owner that tracks the total. */
+        /** Sets the usage, for a pool with a single owner that tracks the total. */
         public void setUsedBytes(long allBytes) {
-            used.main().set(allBytes);
-        }
-
-        /** Returns an empty reservation. */
-        public Reservation reserve() {
-            return reserve(deniedBytes -> {});
-        }
-
-        /** Returns an empty reservation that tells {@code onDenied} each size for which this share has no room. */
-        public Reservation reserve(LongConsumer onDenied) {
-            return new Reservation(this, onDenied);
+            used.set(allBytes);
         }
 
         /** Returns whether the usage has reached the limit. */
@@ -271,97 +239,32 @@ public final class MemoryBudgets {
         }
     }
 
-    /** The number of members that share the heap of this process. */
-    private static final AtomicInteger MEMBERS_IN_PROCESS = new AtomicInteger();
+    private final long heapBytes;
+    private final IntSupplier members;
+    /** The limits that {@link #withLimit} has set, by budget or part. */
+    private final Map<Object, Long> fixedLimits;
 
-    private record Owner(Object client, Object connection, boolean privileged) {}
+    private final Map<Budget, Pool> pools = new EnumMap<>(Budget.class);
+    /** The usage of {@link Budget#STATE} at the last {@link #onStateChanged}, so that no request has to measure it. */
+    private volatile long stateBytes;
 
-    /** By the ordinal of the budget. A view creates its shares on first use. */
-    private final AtomicReferenceArray<@Nullable Share> shares = new AtomicReferenceArray<>(Budget.values().length);
-
-    private final MemoryBudgets member;
-    private final Owner owner;
-
-    // Those of the member. The values are weak: whoever holds memory refers to its share, and that to its view and its
-    // client.
-    private final Map<Owner, MemoryBudgets> views;
-    private final Map<List<Object>, ConnectionShare.Usage> clients;
-
-    private MemoryBudgets(long heapBytes, IntSupplier members) {
-        this.member = this;
-        this.owner = new Owner(this, this, false);
-        this.views = new MapMaker().weakValues().makeMap();
-        this.clients = new MapMaker().weakValues().makeMap();
-        for (var budget : FIXED) shares.set(budget.ordinal(), new Share(budget.limitBytes(heapBytes), members));
-        var state = of(Budget.STATE);
-        LongSupplier restBytes =
-                () -> heapBytes - Math.min(state.usedBytes(), state.limitBytes()) * members.getAsInt() * 3 / 2;
-        for (var budget : Budget.values()) {
-            if (!FIXED.contains(budget))
-                shares.set(budget.ordinal(), new Share(() -> budget.limitBytes(restBytes.getAsLong()), members));
-        }
-    }
-
-    private MemoryBudgets(MemoryBudgets member, Owner owner) {
-        this.member = member;
-        this.owner = owner;
-        this.views = member.views;
-        this.clients = member.clients;
-    }
-
-    /** Returns the view of a new connection, which counts as a client of its own. Its usage also counts for the member. */
-    public MemoryBudgets forConnection() {
-        var connection = new Object();
-        return new MemoryBudgets(member, new Owner(connection, connection, false));
-    }
-
-    /**
-     * Returns the view for one client's requests on the connection of this view.
-     *
-     * @param client equal for all connections of the client
-     * @param privileged whether the requests may use the memory that is reserved for status, leases and administration
-     */
-    public MemoryBudgets forClient(Object client, boolean privileged) {
-        if (owner.privileged == privileged && owner.client.equals(client)) return this;
-        return views.computeIfAbsent(
-                new Owner(client, owner.connection, privileged), absent -> new MemoryBudgets(member, absent));
-    }
-
-    /** Returns the client of this view. */
-    public Object client() {
-        return owner.client;
-    }
-
-    /** Returns a key that is the same for all views of a connection. */
-    public Object connection() {
-        return owner.connection;
-    }
-
-    /** Returns a share without a limit, for memory that the caller bounds in another way. */
-    public static Share unlimited() {
-        return new Share(Long.MAX_VALUE, () -> 1);
+    private MemoryBudgets(long heapBytes, IntSupplier members, Map<Object, Long> fixedLimits) {
+        this.heapBytes = heapBytes;
+        this.members = members;
+        this.fixedLimits = fixedLimits;
+        for (var budget : Budget.values())
+            pools.put(budget, newPool(budget, budget, budget.heapPercent, budget.maxMib));
     }
 
     /** Returns the budgets of a member that has a heap of this size to itself. */
     public static MemoryBudgets ofHeap(long heapBytes) {
-        return new MemoryBudgets(heapBytes, () -> 1);
+        return new MemoryBudgets(heapBytes, () -> 1, Map.of());
     }
 
-    /** Returns unused budgets with the same limits, except for the given one. */
-    public MemoryBudgets withLimit(Budget budget, long limitBytes) {
-        var other = ofHeap(0);
-        for (var each : Budget.values())
-            other.shares.set(each.ordinal(), new Share(each == budget ? limitBytes : of(each).limitBytes(), () -> 1));
-        return other;
-    }
-
-    /**
-     * Returns the budgets of a member that shares this process's heap with all members that have not
-     * {@link #leaveProcess left}.
-     */
+    /** Returns the budgets of a member that shares this process's heap with all members that have not {@link #leaveProcess left}. */
     public static MemoryBudgets ofProcess() {
         MEMBERS_IN_PROCESS.incrementAndGet();
-        return new MemoryBudgets(Runtime.getRuntime().maxMemory(), MEMBERS_IN_PROCESS::get);
+        return new MemoryBudgets(Runtime.getRuntime().maxMemory(), MEMBERS_IN_PROCESS::get, Map.of());
     }
 
     /** Unregisters a stopped member. Must be called once for each call of {@link #ofProcess}. */
@@ -369,13 +272,58 @@ public final class MemoryBudgets {
         MEMBERS_IN_PROCESS.decrementAndGet();
     }
 
-    /** Returns the share that tracks a budget; every call returns the same object. */
-    public Share of(Budget budget) {
-        var share = shares.get(budget.ordinal());
-        if (share != null) return share;
-        var client = clients.computeIfAbsent(List.of(owner.client, budget), absent -> new ConnectionShare.Usage());
-        shares.compareAndSet(
-                budget.ordinal(), null, new ConnectionShare(this, budget, member.of(budget), client, owner.privileged));
-        return of(budget);
+    /** Returns a share without a limit, for memory that the caller bounds in another way. */
+    public static Share unlimited() {
+        return new Pool(() -> Long.MAX_VALUE);
+    }
+
+    /** Returns unused budgets with the same limits, except for the given one. */
+    public MemoryBudgets withLimit(Budget budget, long limitBytes) {
+        return withFixedLimit(budget, limitBytes);
+    }
+
+    /** Returns unused budgets with the same limits, except for the given part. */
+    public MemoryBudgets withLimit(Part part, long limitBytes) {
+        return withFixedLimit(part, limitBytes);
+    }
+
+    private MemoryBudgets withFixedLimit(Object key, long limitBytes) {
+        var limits = new HashMap<>(fixedLimits);
+        limits.put(key, limitBytes);
+        return new MemoryBudgets(heapBytes, members, limits);
+    }
+
+    /** Returns the pool of a budget. Every call returns the same object. */
+    public Pool of(Budget budget) {
+        return Objects.requireNonNull(pools.get(budget));
+    }
+
+    /**
+     * Returns the pool of a part. Every call returns the same object.
+     *
+     * @throws IllegalArgumentException if the other parts have left too little of the budget
+     */
+    public synchronized Pool of(Part part) {
+        var parts = of(part.budget).parts;
+        int taken = parts.keySet().stream().mapToInt(Part::heapPercent).sum();
+        if (!parts.containsKey(part) && taken + part.heapPercent > part.budget.heapPercent)
+            throw new IllegalArgumentException(part + " does not fit beside " + parts.keySet());
+        return parts.computeIfAbsent(part, absent -> newPool(part, part.budget, part.heapPercent, part.maxMib));
+    }
+
+    /** Measures {@link Budget#STATE}, and adjusts the limits for transient data to it. */
+    public void onStateChanged() {
+        var state = of(Budget.STATE);
+        stateBytes = Math.min(state.usedBytes(), state.limitBytes());
+    }
+
+    private Pool newPool(Object key, Budget budget, int heapPercent, long maxMib) {
+        Long fixed = fixedLimits.get(key);
+        if (fixed != null) return new Pool(() -> fixed);
+        return new Pool(() -> {
+            int count = Math.max(1, members.getAsInt());
+            long available = budget.isTransient() ? heapBytes - stateBytes * count * 3 / 2 : heapBytes;
+            return Math.min(available / 100 * heapPercent, maxMib << 20) / count;
+        });
     }
 }

@@ -47,6 +47,10 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class MvccStore {
+    /** The memory for recently written or read key-values, which are kept outside the heap. */
+    public static final MemoryBudgets.Part CACHE =
+            new MemoryBudgets.Part(MemoryBudgets.Budget.CACHES, "records", 3, 64);
+
     /**
      * The minimum {@link ReadCost} of a key, which accounts for the time to visit it and the memory of its decoded
      * form.
@@ -133,7 +137,7 @@ public final class MvccStore {
                 backend,
                 environment,
                 leaseListener,
-                environment.memory().of(MemoryBudgets.Budget.CACHE).limitBytes(),
+                environment.memory().of(CACHE).limitBytes(),
                 listeners);
     }
 

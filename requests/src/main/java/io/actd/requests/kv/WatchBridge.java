@@ -100,7 +100,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
         private final AsyncCallback<Throwable> onFailed = createAsyncCallback(this::failStage);
         private final AsyncCallback<WatchStream.Request> onAuthenticated = createAsyncCallback(this::deliver);
         private final AsyncCallback<Logic> onAccepted = createAsyncCallback(Logic::accepted);
-        private final MemoryBudgets.Reservation memory = call.reserve(MemoryBudgets.Budget.WATCHERS, Limit.WATCHES);
+        private final MemoryBudgets.Reservation memory = call.reserve(MemoryBudgets.Budget.LONG_LIVED, Limit.WATCHES);
 
         private @Nullable ActorRef<WatchStream.Command> stream;
         private int unacknowledged;

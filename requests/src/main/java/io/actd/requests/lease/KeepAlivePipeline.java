@@ -65,7 +65,7 @@ final class KeepAlivePipeline extends GraphStage<FlowShape<LeaseKeepAliveRequest
 
         /** Covers the stream with one renewal. */
         private final MemoryBudgets.Reservation streamMemory =
-                call.reserve(MemoryBudgets.Budget.OPEN_CALLS, Limit.OPEN_CALLS);
+                call.reserve(MemoryBudgets.Budget.LONG_LIVED, Limit.OPEN_CALLS);
 
         private final MemoryBudgets.Reservation renewalMemory =
                 call.memory(MemoryBudgets.Budget.RENEWALS).reserve();

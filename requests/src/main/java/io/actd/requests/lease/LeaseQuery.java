@@ -51,8 +51,8 @@ public interface LeaseQuery extends Procedure {
         public CompletionStage<LeaseTimeToLiveResponse> execute(Call call) {
             var scheduler = call.processor().scheduler();
             var ttl = scheduler
-                    .lessor()
-                    .lookUp(
+                    .leaseLookups()
+                    .run(
                             call,
                             () -> Call.ask(
                                     callback -> call.member().timeToLive(request.getID(), callback),
@@ -85,8 +85,8 @@ public interface LeaseQuery extends Procedure {
                 LeaseTable.of(call.state()).all().forEach(lease -> caller.requireLeaseRead(lease.leaseId()));
             return call.processor()
                     .scheduler()
-                    .lessor()
-                    .list(call, () -> Call.ask(call.member()::leases, Message.class));
+                    .leaseLists()
+                    .run(call, () -> Call.ask(call.member()::leases, Message.class));
         }
     }
 }

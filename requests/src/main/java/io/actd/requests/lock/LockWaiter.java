@@ -71,7 +71,7 @@ final class LockWaiter {
         this.name = name;
         this.valueBytes = valueBytes;
         this.call = call;
-        this.memory = call.reserve(MemoryBudgets.Budget.OPEN_CALLS, Limit.OPEN_CALLS);
+        this.memory = call.reserve(MemoryBudgets.Budget.LONG_LIVED, Limit.OPEN_CALLS);
         this.user = call.permissions().identity();
     }
 

@@ -37,7 +37,7 @@ public record Observe(LeaderRequest request) implements StreamOperation, Delegat
     @Override
     public Source<ResponseBody, NotUsed> open(Call call) {
         var observer =
-                new Observer(request.getName(), call, call.reserve(MemoryBudgets.Budget.OPEN_CALLS, Limit.OPEN_CALLS));
+                new Observer(request.getName(), call, call.reserve(MemoryBudgets.Budget.LONG_LIVED, Limit.OPEN_CALLS));
         call.releaseWhenSent(observer.memory::close);
         observer.reserve(0);
         return Source.repeat(delegate())

@@ -6,7 +6,6 @@ import com.google.common.collect.Multiset;
 import io.actd.actors.queue.FairQueue;
 import io.actd.persistence.environment.Clock;
 import io.actd.statemachine.operation.Operation;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,30 +19,14 @@ import org.jspecify.annotations.Nullable;
  * An asynchronous semaphore whose waiters are in a {@link FairQueue}. A request of any size is admitted while the limit is not reached.
  * Each waiter belongs to a call that has reserved memory, which bounds the queue. Thread-safe.
  */
-final class FairSemaphore {
+public final class FairSemaphore {
     /** How long a request without a deadline may wait. */
     static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** How often waiters are dropped whose client has gone, and a limit that has risen by itself is noticed. */
-    static final Duration SWEEP_INTERVAL = Duration.ofMillis(250);
-
-    private static final long MIN_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     /** @param position how many waiters of its flow were ahead when it arrived */
-    private record Waiter(
-            Requester requester,
-            Operation.Priority priority,
-            long permits,
-            boolean rejectable,
-            long sinceNanos,
-            int position,
-            CompletableFuture<@Nullable Void> turn) {
-        boolean isExpired(long nowNanos) {
-            if (!rejectable) return false;
-            long remaining = requester.remainingNanos();
-            return requester.isAbandoned()
-                    || (remaining == Long.MAX_VALUE ? nowNanos - sinceNanos > MAX_WAIT_NANOS : remaining <= 0);
+    private record Entry(Waiter waiter, long permits, boolean rejectable, int position) {
+        boolean isExpired() {
+            return rejectable && waiter.isExpired(MAX_WAIT_NANOS);
         }
     }
 
@@ -52,7 +35,7 @@ final class FairSemaphore {
     private final Clock clock;
 
     // Guarded by this.
-    private final FairQueue<Waiter> waiters = new FairQueue<>();
+    private final FairQueue<Entry> waiters = new FairQueue<>();
     private final Multiset<Operation.Priority> waiting = EnumMultiset.create(Operation.Priority.class);
     private long used;
     private boolean dispatching;
@@ -66,6 +49,16 @@ final class FairSemaphore {
         this.hasRoom = hasRoom;
         this.executor = executor;
         this.clock = clock;
+    }
+
+    /** Starts a task when it has a permit, and releases that when the task completes. Fails with {@link OverloadException} if none comes in time. */
+    public <T> CompletableFuture<T> run(Requester requester, Supplier<CompletableFuture<T>> task) {
+        CompletableFuture<?> turn = tryAcquire(1)
+                ? CompletableFuture.completedFuture(null)
+                : acquire(requester, requester.flow(), 1, 1, true);
+        return turn.thenCompose(admitted -> task.get()).whenComplete((response, failure) -> {
+            if (!turn.isCompletedExceptionally()) release(1);
+        });
     }
 
     /** Takes the permits if nobody has to wait. */
@@ -82,34 +75,28 @@ final class FairSemaphore {
      * @param rejectable whether the future fails with {@link OverloadException} if the client cannot wait, or has gone
      */
     CompletableFuture<?> acquire(Requester requester, Flow flow, long permits, long cost, boolean rejectable) {
-        var turn = new CompletableFuture<@Nullable Void>();
-        long now = clock.nanoTime();
+        var waiter = new Waiter(requester, flow, clock);
         synchronized (this) {
             var ahead = waiters.itemsOf(flow);
-            long expectedNanos = expectedWaitNanos(ahead, now);
+            long expectedNanos = expectedWaitNanos(ahead);
             if (rejectable && expectedNanos > 0 && expectedNanos > requester.remainingNanos())
-                return CompletableFuture.failedFuture(overload(expectedNanos));
-            waiters.add(
-                    flow, cost, new Waiter(requester, flow.priority(), permits, rejectable, now, ahead.size(), turn));
+                return CompletableFuture.failedFuture(new OverloadException(expectedNanos));
+            waiters.add(flow, cost, new Entry(waiter, permits, rejectable, ahead.size()));
             waiting.add(flow.priority());
             if (!sweeping) scheduleSweep();
         }
         release(0);
-        return turn;
+        return waiter.turn;
     }
 
     /**
      * Extrapolates from the time in which the first waiter has moved to the front, but at most to twice that. A burst, or a pause such as an
      * election, says nothing about the rate of service.
      */
-    private static long expectedWaitNanos(Collection<Waiter> ahead, long nowNanos) {
+    private static long expectedWaitNanos(Collection<Entry> ahead) {
         var first = Iterables.getFirst(ahead, null);
         if (first == null || first.position == 0) return 0;
-        return (long) ((nowNanos - first.sinceNanos) * Math.min(2, (double) ahead.size() / first.position));
-    }
-
-    static OverloadException overload(long waitNanos) {
-        return new OverloadException(Duration.ofNanos(Math.clamp(waitNanos / 2, MIN_RETRY_NANOS, MAX_RETRY_NANOS)));
+        return (long) (first.waiter.waitedNanos() * Math.min(2, (double) ahead.size() / first.position));
     }
 
     /** Charges for measured cost. The flow is needed only if anybody waits. */
@@ -134,46 +121,38 @@ final class FairSemaphore {
     }
 
     private void dispatch() {
-        for (var waiter = next(); waiter != null; waiter = next()) {
-            long now = clock.nanoTime();
-            if (waiter.isExpired(now)) {
-                release(waiter.permits);
-                reject(waiter, now);
+        for (var entry = next(); entry != null; entry = next()) {
+            if (entry.isExpired()) {
+                release(entry.permits);
+                entry.waiter.reject();
             } else {
-                waiter.requester.onDequeued(now - waiter.sinceNanos);
-                waiter.turn.complete(null);
+                entry.waiter.start();
             }
         }
     }
 
-    private synchronized @Nullable Waiter next() {
-        var waiter = hasRoom.test(used) ? waiters.poll() : null;
-        dispatching = waiter != null;
-        if (waiter == null) return null;
-        used += waiter.permits;
-        waiting.remove(waiter.priority);
-        return waiter;
-    }
-
-    private static void reject(Waiter waiter, long nowNanos) {
-        waiter.requester.onDequeued(nowNanos - waiter.sinceNanos);
-        waiter.turn.completeExceptionally(overload(nowNanos - waiter.sinceNanos));
+    private synchronized @Nullable Entry next() {
+        var entry = hasRoom.test(used) ? waiters.poll() : null;
+        dispatching = entry != null;
+        if (entry == null) return null;
+        used += entry.permits;
+        waiting.remove(entry.waiter.flow.priority());
+        return entry;
     }
 
     private void scheduleSweep() {
         sweeping = !waiters.isEmpty();
-        if (sweeping) clock.schedule(SWEEP_INTERVAL, () -> executor.execute(this::sweep));
+        if (sweeping) clock.schedule(Waiter.SWEEP_INTERVAL, () -> executor.execute(this::sweep));
     }
 
     private void sweep() {
-        long now = clock.nanoTime();
-        List<Waiter> expired;
+        List<Entry> expired;
         synchronized (this) {
-            expired = waiters.removeIf(waiter -> waiter.isExpired(now));
-            expired.forEach(waiter -> waiting.remove(waiter.priority));
+            expired = waiters.removeIf(Entry::isExpired);
+            expired.forEach(entry -> waiting.remove(entry.waiter.flow.priority()));
             scheduleSweep();
         }
-        expired.forEach(waiter -> reject(waiter, now));
+        expired.forEach(entry -> entry.waiter.reject());
         release(0);
     }
 

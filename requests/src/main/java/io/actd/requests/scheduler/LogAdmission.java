@@ -1,8 +1,8 @@
 package io.actd.requests.scheduler;
 
+import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.ReadApi;
 import io.actd.persistence.environment.Clock;
-import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.statemachine.operation.Operation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +28,7 @@ public final class LogAdmission {
         this.member = member;
         this.clock = clock;
         // The leader accepts this much from all members together.
-        var memory = member.memory().of(MemoryBudgets.Budget.PROPOSALS);
+        var memory = member.memory().of(LogMemory.PROPOSALS);
         this.window = new LogWindow(memory.limitBytes() / 8, clock);
         this.small = new FairSemaphore(window::hasRoom, executor, clock);
         this.large =

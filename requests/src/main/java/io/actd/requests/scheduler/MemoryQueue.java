@@ -3,7 +3,8 @@ package io.actd.requests.scheduler;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.typesafe.config.Config;
 import io.actd.persistence.environment.Clock;
-import io.actd.persistence.environment.MemoryBudgets.Share;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.requests.memory.ConnectionShare;
 import io.actd.statemachine.operation.Operation;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -27,37 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each waiter is accounted for in another budget, which bounds the queue. Thread-safe.
  */
 public final class MemoryQueue {
-    private final class Waiter {
-        final Requester requester;
-        final Flow flow;
-        final Share share;
-        final BooleanSupplier tryAcquire;
-        final long sinceNanos = clock.nanoTime();
-        final CompletableFuture<@Nullable Void> turn = new CompletableFuture<>();
+    private record Entry(Waiter waiter, ConnectionShare share, BooleanSupplier tryAcquire) {}
 
-        Waiter(Requester requester, Share share, BooleanSupplier tryAcquire) {
-            this.requester = requester;
-            this.flow = requester.flow();
-            this.share = share;
-            this.tryAcquire = tryAcquire;
-        }
-
-        boolean isExpired() {
-            long remaining = requester.remainingNanos();
-            return requester.isAbandoned()
-                    || (remaining == Long.MAX_VALUE ? clock.nanoTime() - sinceNanos > timeoutNanos : remaining <= 0);
-        }
-
-        void complete(boolean acquired) {
-            remove(this);
-            long waitedNanos = clock.nanoTime() - sinceNanos;
-            requester.onDequeued(waitedNanos);
-            if (acquired) turn.complete(null);
-            else turn.completeExceptionally(FairSemaphore.overload(waitedNanos));
-        }
-    }
-
-    private final Share budget;
+    private final MemoryBudgets.Pool budget;
     private final long timeoutNanos;
     private final Executor executor;
     private final Clock clock;
@@ -65,15 +38,15 @@ public final class MemoryQueue {
     private final AtomicBoolean dispatchQueued = new AtomicBoolean();
 
     // Guarded by this. The share that was served last comes last.
-    private final SequencedMap<Share, SequencedSet<Waiter>> waiters = new LinkedHashMap<>();
+    private final SequencedMap<ConnectionShare, SequencedSet<Entry>> waiters = new LinkedHashMap<>();
     private boolean sweeping;
 
     /**
-     * @param budget the member's share
+     * @param budget the pool from which the shares of the waiters take their memory
      * @param config contains {@code actd.scheduler.memory-timeout}
      * @param executor completes the futures of waiters, one at a time
      */
-    public MemoryQueue(Share budget, Config config, Executor executor, Clock clock) {
+    public MemoryQueue(MemoryBudgets.Pool budget, Config config, Executor executor, Clock clock) {
         this.budget = budget;
         this.timeoutNanos = config.getDuration("actd.scheduler.memory-timeout").toNanos();
         this.executor = MoreExecutors.newSequentialExecutor(executor);
@@ -84,42 +57,42 @@ public final class MemoryQueue {
      * Returns a future that completes right after {@code tryAcquire} has succeeded, on the same thread. It fails with
      * {@link OverloadException} if the client cannot wait any longer, or has gone. Completing it from outside leaves the queue.
      */
-    public CompletableFuture<?> await(Requester requester, Share share, BooleanSupplier tryAcquire) {
-        var waiter = new Waiter(requester, share, tryAcquire);
+    public CompletableFuture<?> await(Requester requester, ConnectionShare share, BooleanSupplier tryAcquire) {
+        var entry = new Entry(new Waiter(requester, requester.flow(), clock), share, tryAcquire);
         synchronized (this) {
-            waiters.computeIfAbsent(share, absent -> new LinkedHashSet<>()).add(waiter);
+            waiters.computeIfAbsent(share, absent -> new LinkedHashSet<>()).add(entry);
             if (!sweeping) scheduleSweep();
         }
-        waiter.turn.thenRun(() -> remove(waiter));
+        entry.waiter.turn.thenRun(() -> remove(entry));
         dispatchSoon();
-        return waiter.turn;
+        return entry.waiter.turn;
     }
 
     /** Returns whether a new call on this share would overtake another. */
-    public synchronized boolean hasWaiters(Share share) {
+    public synchronized boolean hasWaiters(ConnectionShare share) {
         return !waiters.isEmpty() && waiters.containsKey(share);
     }
 
     int waiting(Operation.Priority priority) {
         return (int) all().stream()
-                .filter(waiter -> waiter.flow.priority() == priority)
+                .filter(entry -> entry.waiter.flow.priority() == priority)
                 .count();
     }
 
-    private synchronized List<Waiter> all() {
+    private synchronized List<Entry> all() {
         return waiters.values().stream().flatMap(Set::stream).toList();
     }
 
-    private synchronized @Nullable Waiter first(Share share) {
+    private synchronized @Nullable Entry first(ConnectionShare share) {
         var queue = waiters.get(share);
         return queue == null ? null : queue.getFirst();
     }
 
-    private synchronized void remove(Waiter waiter) {
-        var queue = waiters.get(waiter.share);
-        if (queue == null || !queue.remove(waiter)) return;
-        if (queue.isEmpty()) waiters.remove(waiter.share);
-        else waiters.putLast(waiter.share, queue);
+    private synchronized void remove(Entry entry) {
+        var queue = waiters.get(entry.share);
+        if (queue == null || !queue.remove(entry)) return;
+        if (queue.isEmpty()) waiters.remove(entry.share);
+        else waiters.putLast(entry.share, queue);
     }
 
     private void dispatchSoon() {
@@ -128,7 +101,7 @@ public final class MemoryQueue {
 
     private void dispatch() {
         dispatchQueued.set(false);
-        Queue<Share> round;
+        Queue<ConnectionShare> round;
         synchronized (this) {
             round = new ArrayDeque<>(waiters.keySet());
         }
@@ -141,27 +114,34 @@ public final class MemoryQueue {
         // starve a large one.
         var yielding = new HashSet<Client>();
         for (var share = round.poll(); share != null; share = round.poll()) {
-            var waiter = first(share);
-            if (waiter == null || (yielding.contains(waiter.flow.client()) && !share.isNearlyUnused())) continue;
-            boolean expired = waiter.isExpired();
-            if (expired || waiter.tryAcquire.getAsBoolean()) {
-                waiter.complete(!expired);
+            var entry = first(share);
+            if (entry == null || (yielding.contains(entry.waiter.flow.client()) && !share.isNearlyUnused())) continue;
+            if (rejectIfExpired(entry)) {
+                round.add(share);
+            } else if (entry.tryAcquire.getAsBoolean()) {
+                remove(entry);
+                entry.waiter.start();
                 round.add(share);
             } else if (share.isNearlyUnused()) {
-                yielding.add(waiter.flow.client());
+                yielding.add(entry.waiter.flow.client());
             }
         }
     }
 
+    private boolean rejectIfExpired(Entry entry) {
+        if (!entry.waiter.isExpired(timeoutNanos)) return false;
+        remove(entry);
+        entry.waiter.reject();
+        return true;
+    }
+
     private synchronized void scheduleSweep() {
         sweeping = !waiters.isEmpty();
-        if (sweeping) clock.schedule(FairSemaphore.SWEEP_INTERVAL, () -> executor.execute(this::sweep));
+        if (sweeping) clock.schedule(Waiter.SWEEP_INTERVAL, () -> executor.execute(this::sweep));
     }
 
     private void sweep() {
-        for (var waiter : all()) {
-            if (waiter.isExpired()) waiter.complete(false);
-        }
+        all().forEach(this::rejectIfExpired);
         scheduleSweep();
         dispatchSoon();
     }

@@ -8,11 +8,15 @@ public final class OverloadException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;
 
+    private static final long MIN_RETRY_NANOS = Duration.ofMillis(50).toNanos();
+    private static final long MAX_RETRY_NANOS = Duration.ofSeconds(2).toNanos();
+
     private final Duration retryAfter;
 
-    OverloadException(Duration retryAfter) {
+    /** @param waitNanos how long the task has waited, or would have to */
+    OverloadException(long waitNanos) {
         super(null, null, false, false);
-        this.retryAfter = retryAfter;
+        this.retryAfter = Duration.ofNanos(Math.clamp(waitNanos / 2, MIN_RETRY_NANOS, MAX_RETRY_NANOS));
     }
 
     /** Returns how long the client should wait before it sends the request again. */

@@ -14,11 +14,16 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
- * The resources for which the calls of one member queue: the Raft log, and a pool for each kind of {@link Operation.Work}, so that a short
+ * The resources for which the calls of one member queue: the Raft log, the lessor, the memory for responses, and a pool for each kind of {@link Operation.Work}, so that a short
  * read never waits for a long one. Nothing queues while its resource has room. Thread-safe.
  */
 public final class Scheduler {
-    private final LessorAdmission lessor;
+    private static final int MAX_LEASE_LOOKUPS = 1024;
+    /** Concurrent requests share one list, but each response is encoded by itself. */
+    private static final int MAX_LEASE_LISTS = 8;
+
+    private final FairSemaphore leaseLookups;
+    private final FairSemaphore leaseLists;
     private final LogAdmission log;
     private final MemoryQueue replies;
     private final Map<Operation.Work, FairPool> pools = new EnumMap<>(Operation.Work.class);
@@ -31,7 +36,8 @@ public final class Scheduler {
         var records = system.dispatchers().lookup(DispatcherSelector.fromConfig("actd.records-dispatcher"));
         var lists = system.dispatchers().lookup(DispatcherSelector.fromConfig("actd.lists-dispatcher"));
         var clients = system.dispatchers().lookup(MemberApi.CLIENT_DISPATCHER);
-        lessor = new LessorAdmission(system.executionContext(), clock);
+        leaseLookups = new FairSemaphore(used -> used < MAX_LEASE_LOOKUPS, system.executionContext(), clock);
+        leaseLists = new FairSemaphore(used -> used < MAX_LEASE_LISTS, system.executionContext(), clock);
         log = new LogAdmission(member, system.executionContext(), clock);
         replies = new MemoryQueue(
                 member.memory().of(MemoryBudgets.Budget.REPLIES),
@@ -46,8 +52,14 @@ public final class Scheduler {
         pools.put(Operation.Work.SCAN, new FairPool(1, member.blockingExecutor(), clock));
     }
 
-    public LessorAdmission lessor() {
-        return lessor;
+    /** Returns the turns for questions to the lessor about one lease. Without them a flood would delay the keep-alives in its mailbox. */
+    public FairSemaphore leaseLookups() {
+        return leaseLookups;
+    }
+
+    /** Returns the turns for lists of all leases. */
+    public FairSemaphore leaseLists() {
+        return leaseLists;
     }
 
     public LogAdmission log() {
@@ -82,7 +94,8 @@ public final class Scheduler {
     public int waiting(Operation.Priority priority) {
         return log.waiting(priority)
                 + replies.waiting(priority)
-                + lessor.waiting(priority)
+                + leaseLookups.waiting(priority)
+                + leaseLists.waiting(priority)
                 + pools.values().stream()
                         .mapToInt(pool -> pool.threads.waiting(priority))
                         .sum();

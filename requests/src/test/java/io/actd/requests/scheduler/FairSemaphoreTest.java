@@ -50,6 +50,19 @@ class FairSemaphoreTest {
     }
 
     @Test
+    void taskFails_itsPermitGoesToTheNextOne() {
+        var requester = Requester.of(new Flow(Operation.Priority.LEASE, Client.MEMBER, 0));
+        var first = new CompletableFuture<String>();
+        var unused = semaphore.run(requester, () -> first);
+        var second = semaphore.run(requester, () -> CompletableFuture.completedFuture("served"));
+        semaphore.release(1);
+        assertFalse(second.isDone());
+
+        first.completeExceptionally(new IllegalStateException());
+        assertEquals("served", second.getNow("waiting"));
+    }
+
+    @Test
     void burstDuringAPause_isQueued() {
         var turns = new ArrayList<CompletableFuture<?>>();
         for (int i = 0; i < 4000; i++) {
@@ -79,7 +92,7 @@ class FairSemaphoreTest {
     void clientHasGone_waitersAreDroppedWithoutTakingPermits() {
         var swept = acquire("a", 0, true);
         gone = true;
-        clock.advance(FairSemaphore.SWEEP_INTERVAL);
+        clock.advance(Waiter.SWEEP_INTERVAL);
         assertTrue(swept.isCompletedExceptionally());
         var reached = acquire("a", 0, true);
         semaphore.release(1);
@@ -92,7 +105,7 @@ class FairSemaphoreTest {
     void noDeadline_waitIsBoundedUnlessTheResponseHasBegun() {
         var request = acquire("a", 0, true);
         var chunk = acquire("a", 0, false);
-        clock.advance(FairSemaphore.SWEEP_INTERVAL.plusNanos(FairSemaphore.MAX_WAIT_NANOS));
+        clock.advance(Waiter.SWEEP_INTERVAL.plusNanos(FairSemaphore.MAX_WAIT_NANOS));
         assertTrue(request.isCompletedExceptionally());
         assertFalse(chunk.isDone());
     }

@@ -4,6 +4,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.MemoryBudgets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  * too long. They are kept only in memory. Thread-safe.
  */
 public final class SimpleTokens {
+    /** The memory for all tokens of a member. */
+    public static final MemoryBudgets.Part MEMORY =
+            new MemoryBudgets.Part(MemoryBudgets.Budget.CACHES, "tokens", 1, 10);
+
     private static final int TOKEN_BYTES = 200;
 
     private static final class Login {

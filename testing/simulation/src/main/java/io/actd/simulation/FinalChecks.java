@@ -1,5 +1,6 @@
 package io.actd.simulation;
 
+import io.actd.actors.api.LogMemory;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.HashKVRequest;
@@ -23,14 +24,8 @@ import java.util.List;
  */
 final class FinalChecks {
     /** The budgets that only calls in progress use. */
-    private static final List<Budget> TRANSIENT = List.of(
-            Budget.CALLS,
-            Budget.OPEN_CALLS,
-            Budget.RENEWALS,
-            Budget.PROPOSALS,
-            Budget.REPLIES,
-            Budget.WATCHES,
-            Budget.WATCHERS);
+    private static final List<Budget> TRANSIENT =
+            List.of(Budget.REQUESTS, Budget.REPLIES, Budget.LONG_LIVED, Budget.WATCH_EVENTS, Budget.RENEWALS);
 
     private final List<Host> hosts;
     private final List<Prober> probers;
@@ -106,6 +101,8 @@ final class FinalChecks {
                 long bytes = api == null ? 0 : api.memory().of(budget).usedBytes();
                 if (bytes != 0) violations.add("MEMORY_RELEASED " + host.name() + " holds " + bytes + " in " + budget);
             }
+            if (api != null && api.memory().of(LogMemory.PROPOSALS).usedBytes() != 0)
+                violations.add("MEMORY_RELEASED " + host.name() + " holds memory for proposals");
         }
         return violations;
     }

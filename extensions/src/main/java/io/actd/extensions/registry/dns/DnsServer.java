@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.actd.extensions.registry.client.ListWatch;
 import io.actd.extensions.registry.client.LocalClient;
 import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.naming.InstanceKey;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,6 +19,9 @@ import org.xbill.DNS.Name;
 
 /** Serves the service instances in a member's local store over DNS. Thread-safe. */
 public final class DnsServer {
+    /** The memory for the records that the server answers from. */
+    public static final MemoryBudgets.Part MEMORY = new MemoryBudgets.Part(MemoryBudgets.Budget.CACHES, "dns", 3, 256);
+
     private static final ByteString CHECK_STATE_PREFIX = ByteString.copyFromUtf8(InstanceKey.STATUS_PREFIX);
     private static final int MAX_CONNECTIONS = 256;
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);

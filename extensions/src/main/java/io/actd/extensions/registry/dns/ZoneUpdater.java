@@ -8,7 +8,6 @@ import io.actd.extensions.registry.client.Tenants;
 import io.actd.extensions.registry.dns.Zone.Owner;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +28,7 @@ final class ZoneUpdater {
 
     private final Map<ByteString, Parser> parsers;
     private final Supplier<Zone> emptyZone;
-    private final MemoryBudgets.Share memory;
+    private final MemoryBudgets.Pool memory;
     private final DnsMetrics metrics;
     private final RateLimitedLogger warnings;
     private volatile Tenants tenants = new Tenants(List.of());
@@ -42,7 +41,7 @@ final class ZoneUpdater {
             Map<ByteString, Parser> parsers, Supplier<Zone> emptyZone, Environment environment, DnsMetrics metrics) {
         this.parsers = parsers;
         this.emptyZone = emptyZone;
-        this.memory = environment.memory().of(Budget.DNS);
+        this.memory = environment.memory().of(DnsServer.MEMORY);
         this.metrics = metrics;
         this.warnings = new RateLimitedLogger(LoggerFactory.getLogger(ZoneUpdater.class), environment.clock());
         this.updated = emptyZone.get();

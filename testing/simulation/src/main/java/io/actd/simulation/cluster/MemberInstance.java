@@ -1,5 +1,6 @@
 package io.actd.simulation.cluster;
 
+import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.bootstrap.StartDriver;
 import io.actd.actors.guardian.Member;
@@ -87,11 +88,11 @@ final class MemberInstance {
         this.process = process;
         // Keeps only a short log in memory, so that lagging peers often need entries from disk.
         var memory = MemoryBudgets.ofHeap(1 << 30)
-                .withLimit(Budget.LOG, host.config().catchupEntries() * ENTRY_BYTES / 2);
+                .withLimit(LogMemory.ENTRIES, host.config().catchupEntries() * ENTRY_BYTES / 2);
         if (host.hasSmallBudgets())
-            memory = memory.withLimit(Budget.CALLS, SMALL_BUDGET_BYTES)
+            memory = memory.withLimit(Budget.REQUESTS, SMALL_BUDGET_BYTES)
                     .withLimit(Budget.REPLIES, SMALL_BUDGET_BYTES)
-                    .withLimit(Budget.PROPOSALS, SMALL_PROPOSALS_BYTES);
+                    .withLimit(LogMemory.PROPOSALS, SMALL_PROPOSALS_BYTES);
         this.environment =
                 new Environment(host.clock().of(process), disk.of(process), random, new Failpoints(), memory);
     }

@@ -1,5 +1,7 @@
-package io.actd.persistence.environment;
+package io.actd.requests.memory;
 
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -15,32 +17,32 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Thread-safe. Concurrent small requests may exceed a threshold by their size.
  */
-final class ConnectionShare extends MemoryBudgets.Share {
+public final class ConnectionShare implements MemoryBudgets.Share {
     /** A few small requests. */
-    static final long SMALL_BYTES = 32 << 10;
+    private static final long SMALL_BYTES = 32 << 10;
 
     /** A connection may borrow while it holds less than its client's free reserve divided by this. */
     private static final int BORROWERS = 16;
 
-    /** The bytes that a member or a client has taken from the budget itself, and from its two reserves. */
-    record Usage(AtomicLong main, AtomicLong reserve, AtomicLong privilegedReserve) {
-        Usage() {
-            this(new AtomicLong(), new AtomicLong(), new AtomicLong());
-        }
+    /** The bytes that one client, or all clients, have taken from a budget and from its two reserves. */
+    static final class Usage {
+        /** Only for one client. The pool has the total of all clients. */
+        private final AtomicLong main = new AtomicLong();
 
-        AtomicLong borrowed(boolean privileged) {
+        private final AtomicLong reserve = new AtomicLong();
+        private final AtomicLong privilegedReserve = new AtomicLong();
+
+        private AtomicLong borrowed(boolean privileged) {
             return privileged ? privilegedReserve : reserve;
-        }
-
-        long totalBytes() {
-            return main.get() + reserve.get() + privilegedReserve.get();
         }
     }
 
     @SuppressWarnings("unused") // keeps the view in its weak map
-    private final MemoryBudgets view;
+    private final ClientMemory view;
 
-    private final MemoryBudgets.Share member;
+    private final MemoryBudgets.Pool pool;
+    private final Usage all;
+    private final Usage client;
     private final boolean privileged;
     private final int limitPerReserve;
 
@@ -48,19 +50,20 @@ final class ConnectionShare extends MemoryBudgets.Share {
     private long mainBytes;
     private long borrowedBytes;
 
-    ConnectionShare(
-            MemoryBudgets view,
-            MemoryBudgets.Budget budget,
-            MemoryBudgets.Share member,
-            Usage client,
-            boolean privileged) {
-        super(member, client);
+    ConnectionShare(ClientMemory view, Budget budget, Usage all, Usage client, boolean privileged) {
         this.view = view;
-        this.member = member;
+        this.pool = view.total(budget);
+        this.all = all;
+        this.client = client;
         this.privileged = privileged;
         // Every open stream needs memory of its connection, and cannot wait for it.
-        if (budget == MemoryBudgets.Budget.CONNECTIONS) this.limitPerReserve = privileged ? 8 : 1;
+        if (budget == Budget.CONNECTIONS) this.limitPerReserve = privileged ? 8 : 1;
         else this.limitPerReserve = privileged ? 16 : 8;
+    }
+
+    @Override
+    public long limitBytes() {
+        return pool.limitBytes();
     }
 
     @Override
@@ -68,7 +71,12 @@ final class ConnectionShare extends MemoryBudgets.Share {
         return mainBytes + borrowedBytes;
     }
 
-    @Override
+    /** Returns whether the usage is no more than that of a few small requests. */
+    public boolean isNearlyUnused() {
+        return usedBytes() <= SMALL_BYTES;
+    }
+
+    /** Returns whether {@link #tryAcquire} would succeed now. */
     public synchronized boolean hasRoom(long bytes) {
         return fitsBudget(bytes) || fitsReserve(bytes);
     }
@@ -76,7 +84,7 @@ final class ConnectionShare extends MemoryBudgets.Share {
     @Override
     public synchronized boolean tryAcquire(long bytes) {
         if (bytes <= SMALL_BYTES) return tryTake(bytes);
-        synchronized (member) {
+        synchronized (pool) {
             return tryTake(bytes);
         }
     }
@@ -85,37 +93,43 @@ final class ConnectionShare extends MemoryBudgets.Share {
         if (fitsBudget(bytes)) addMain(bytes);
         else if (fitsReserve(bytes)) addBorrowed(bytes);
         else return false;
+        pool.acquire(bytes);
         return true;
     }
 
     private boolean fitsBudget(long bytes) {
-        long limit = limitBytes();
-        long all = member.used.main().get();
-        long client = used.main().get();
+        long limit = pool.limitBytes();
+        long allMain = allMainBytes();
+        long clientMain = client.main.get();
         // The first large request of a client may be larger than what another client has left, or than the limit.
-        if (client <= Math.min(SMALL_BYTES, limit / 16) && all <= limit - limit / 16) return true;
-        long free = freeForClient(limit, all, client) - bytes;
+        if (clientMain <= Math.min(SMALL_BYTES, limit / 16) && allMain <= limit - limit / 16) return true;
+        long free = freeForClient(limit, allMain, clientMain) - bytes;
         return free >= (mainBytes <= SMALL_BYTES ? 0 : (mainBytes + bytes) / 6);
     }
 
     private boolean fitsReserve(long bytes) {
-        long limit = limitBytes();
+        long limit = pool.limitBytes();
         long free = freeForClient(
                 limit / limitPerReserve,
-                member.used.borrowed(privileged).get(),
-                used.borrowed(privileged).get());
+                all.borrowed(privileged).get(),
+                client.borrowed(privileged).get());
         return bytes <= free
                 && mainBytes + borrowedBytes + bytes <= Math.max(SMALL_BYTES, free / BORROWERS)
-                && member.used.main().get() / 2 < limit;
+                && allMainBytes() / 2 < limit;
     }
 
-    private static long freeForClient(long limit, long all, long client) {
-        return (limit - all + client) / 8 * 7 - client;
+    private long allMainBytes() {
+        return pool.usedBytes() - all.reserve.get() - all.privilegedReserve.get();
+    }
+
+    private static long freeForClient(long limit, long allBytes, long clientBytes) {
+        return (limit - allBytes + clientBytes) / 8 * 7 - clientBytes;
     }
 
     @Override
     public synchronized void acquire(long bytes) {
         addMain(bytes);
+        pool.acquire(bytes);
     }
 
     @Override
@@ -126,18 +140,17 @@ final class ConnectionShare extends MemoryBudgets.Share {
             if (repaid > 0) addBorrowed(-repaid);
             addMain(repaid - bytes);
         }
-        notifyReleased();
+        pool.release(bytes);
     }
 
     private void addMain(long bytes) {
         mainBytes += bytes;
-        used.main().addAndGet(bytes);
-        member.used.main().addAndGet(bytes);
+        client.main.addAndGet(bytes);
     }
 
     private void addBorrowed(long bytes) {
         borrowedBytes += bytes;
-        used.borrowed(privileged).addAndGet(bytes);
-        member.used.borrowed(privileged).addAndGet(bytes);
+        client.borrowed(privileged).addAndGet(bytes);
+        all.borrowed(privileged).addAndGet(bytes);
     }
 }
