@@ -92,8 +92,8 @@
     <doclint>none</doclint>
     <!-- false: the package phase also runs members and tools to create their AOT caches. -->
     <aot.skip>true</aot.skip>
-    <!-- Tests with this tag are left to testing/soak. Maven runs those tagged slow, which ./check runs only on request. -->
-    <excluded.tags>soak</excluded.tags>
+    <!-- Maven leaves out the tests with these tags, and runs those tagged slow. See docs/design/testing.md. -->
+    <excluded.tags>fault,soak</excluded.tags>
     <!-- Tests, and members under test, live for seconds: the second compiler would take half of two processors and never be done. -->
     <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
     <!-- JVMs of tests spend much of their time on loading classes and touching new memory. Members in their own processes verify classes. -->

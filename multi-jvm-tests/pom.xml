@@ -11,6 +11,8 @@
     <!-- actd: the packaged product. etcd: the etcd of testing/bench/get-etcd, to check the tests themselves. -->
     <target>actd</target>
     <actd.command>${project.basedir}/../bin/actd</actd.command>
+    <!-- A test may start a cluster, so each JVM runs one class at a time. -->
+    <test.jvms>2</test.jvms>
     <!-- The heap holds all responses that the clients received, until the checkers have read them. -->
     <test.gc.args>-Xmx2g</test.gc.args>
     <test.module.args>-Dtarget=${target} "-Dactd.command=${actd.command}"</test.module.args>

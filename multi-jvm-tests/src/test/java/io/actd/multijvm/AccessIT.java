@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ExternalCommand;
-import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.Servers;
 import io.actd.testkit.Etcd;
 import io.etcd.jetcd.ByteSequence;
@@ -14,7 +13,6 @@ import io.etcd.jetcd.Client;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +27,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Tests certificate and password authentication over TLS while members are killed and restarted (spec A-20 to A-26).
  */
-@Tag("slow")
+@Tag("fault")
 class AccessIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @RegisterExtension
     final Servers servers = new Servers();
 
@@ -63,24 +59,13 @@ class AccessIT {
         assertEquals(0, result.exitCode(), result::all);
     }
 
-    private static ServerProcess leader(List<ServerProcess> members) {
-        return Await.value("a leader", TIMEOUT, () -> members.stream()
-                .filter(member -> member.isAlive() && metrics(member).contains("\netcd_server_is_leader 1\n"))
-                .findFirst());
-    }
-
-    private static String metrics(ServerProcess member) {
-        return ExternalCommand.run(List.of("curl", "-s", "http://" + member.endpoint() + "/metrics"), Map.of(), "")
-                .out();
-    }
-
     private static ByteSequence bytes(String text) {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
 
     /** Puts the key; tries again while there is no leader. */
     private static void put(Client client, String key) {
-        Await.value(key + " is put", TIMEOUT, () -> {
+        Await.value(key + " is put", () -> {
             try {
                 client.getKVClient().put(bytes(key), bytes("x")).get(10, TimeUnit.SECONDS);
                 return Optional.of(key);
@@ -114,7 +99,7 @@ class AccessIT {
                     .get(60, TimeUnit.SECONDS));
             assertTrue(String.valueOf(rejected).contains("permission denied"), rejected::toString);
 
-            var dead = leader(members);
+            var dead = members.leader();
             dead.kill9();
             put(byCertificate, "/app/c");
             put(byPassword, "/app/d");

@@ -11,7 +11,6 @@ import io.actd.testkit.LogLines;
 import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -27,9 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/actd-cluster} as in the README: the leader is killed while a client writes and another client watches. */
-@Tag("soak")
+@Tag("fault")
 class ActdClusterIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NAMES = List.of("m1", "m2", "m3");
     private static final String SCRIPT =
             Path.of("..", "bin", "actd-cluster").toAbsolutePath().normalize().toString();
@@ -57,8 +55,7 @@ class ActdClusterIT {
         Process cluster = launch(
                 "cluster.log", "env", "--default-signal=INT,TERM", SCRIPT, "--data", data(), "--ports", allPorts());
         List<String> all = endpoints();
-        Await.until(
-                "all serve", TIMEOUT, () -> etcdctl(all, "endpoint", "health").exitCode() == 0);
+        Await.until("all serve", () -> etcdctl(all, "endpoint", "health").exitCode() == 0);
         for (String name : NAMES) assertTrue(status(name).startsWith(name + " is running as "));
         int index = leader(all);
         String leader = NAMES.get(index);
@@ -75,7 +72,7 @@ class ActdClusterIT {
                 "key",
                 "-w=fields");
         LogLines watched = LogLines.of(dir.resolve("watch.log"));
-        Await.until("the watch is there", TIMEOUT, () -> {
+        Await.until("the watch is there", () -> {
             etcdctl(all, "put", "key", "first");
             return watched.find(line -> line.contains("\"first\"")).isPresent();
         });
@@ -84,11 +81,11 @@ class ActdClusterIT {
         assertEquals(leader + " is down", status(leader));
         for (int i = 2; i < 20; i++) put(others, "key" + i);
         assertEquals(0, command("start", leader).exitCode());
-        Await.until("it reads what it missed", TIMEOUT, () -> etcdctl(List.of(all.get(index)), "get", "key19")
-                .out()
-                .equals("key19\nv\n"));
+        Await.until(
+                "it reads what it missed",
+                () -> etcdctl(List.of(all.get(index)), "get", "key19").out().equals("key19\nv\n"));
         assertTrue(command("start", leader).all().contains(leader + " is already running"));
-        watched.await("\"key19\"", TIMEOUT);
+        watched.await("\"key19\"", Await.TIMEOUT);
         List<Long> revisions = watched.all().stream()
                 .filter(line -> line.startsWith("\"ModRevision\" : "))
                 .map(line -> Long.parseLong(line.replaceAll("\\D", "")))
@@ -99,7 +96,7 @@ class ActdClusterIT {
                         .toList(),
                 revisions,
                 "every revision once");
-        Await.until("equal hashes", TIMEOUT, () -> haveEqualHashes(all));
+        Await.until("equal hashes", () -> haveEqualHashes(all));
 
         stopWithSigint(cluster);
         for (String name : NAMES) assertEquals(name + " is down", status(name));
@@ -113,17 +110,14 @@ class ActdClusterIT {
     private static void stopWithSigint(Process cluster) throws InterruptedException {
         List<ProcessHandle> descendants = cluster.descendants().toList();
         ExternalCommand.run(List.of("kill", "-INT", Long.toString(cluster.pid())), Map.of(), "");
-        assertTrue(cluster.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "it ends");
+        assertTrue(cluster.waitFor(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS), "it ends");
         assertEquals(0, cluster.exitValue());
-        Await.until("nothing is left", TIMEOUT, () -> descendants.stream().noneMatch(ProcessHandle::isAlive));
+        Await.until("nothing is left", () -> descendants.stream().noneMatch(ProcessHandle::isAlive));
     }
 
     /** Puts the key; tries again until it succeeds. */
     private static void put(List<String> endpoints, String key) {
-        Await.until(
-                key + " is put",
-                TIMEOUT,
-                () -> etcdctl(endpoints, "put", key, "v").exitCode() == 0);
+        Await.until(key + " is put", () -> etcdctl(endpoints, "put", key, "v").exitCode() == 0);
     }
 
     private static boolean haveEqualHashes(List<String> endpoints) {
@@ -136,7 +130,7 @@ class ActdClusterIT {
     }
 
     private static int leader(List<String> endpoints) {
-        return Await.value("a leader", TIMEOUT, () -> {
+        return Await.value("a leader", () -> {
             List<String> lines =
                     etcdctl(endpoints, "endpoint", "status").out().lines().toList();
             return IntStream.range(0, lines.size())

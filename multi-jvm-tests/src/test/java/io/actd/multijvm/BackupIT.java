@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.Servers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs {@code actdctl backup run} as a separate process and kills it together with the server. */
-@Tag("soak")
+@Tag("fault")
 class BackupIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int WRITES = 2_000;
 
     @RegisterExtension
@@ -50,7 +47,7 @@ class BackupIT {
 
     /** Returns the last revision. */
     private static long write(ServerProcess member, int count) {
-        try (var client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
+        try (var client = member.connect()) {
             long revision = 0;
             for (int i = 0; i < count; i++) {
                 revision = client.put("key" + i % 100, "value " + i).getHeader().getRevision();
@@ -66,10 +63,10 @@ class BackupIT {
         var saving = save(member, backup);
         try {
             long written = write(member, WRITES);
-            Await.pollSlowly("the backup has revision " + written, TIMEOUT, () -> saved(backup)
-                    .filter(revision -> revision >= written));
+            Await.pollSlowly(
+                    "the backup has revision " + written, () -> saved(backup).filter(revision -> revision >= written));
             List<?> keyValues;
-            try (var client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
+            try (var client = member.connect()) {
                 keyValues = client.all(written).getKvsList();
             }
             write(member, WRITES);
@@ -89,8 +86,7 @@ class BackupIT {
                     "default=" + config.peerUrl(),
                     "--initial-advertise-peer-urls",
                     config.peerUrl());
-            try (var client =
-                    EtcdClient.connect(servers.launch(config).awaitReady().endpoint(), TIMEOUT)) {
+            try (var client = servers.launch(config).awaitReady().connect()) {
                 var restored = client.all(0);
                 assertEquals(keyValues, restored.getKvsList());
                 assertEquals(written, restored.getHeader().getRevision());

@@ -34,7 +34,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,16 +53,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Drives one three-member cluster with etcdctl, from its bootstrap to the loss of two members. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("slow")
+@Tag("fault")
 class ClusterIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern NO_LEADER_ERRORS =
             Pattern.compile("leader changed|no leader|request timed out|context deadline exceeded|unhealthy cluster");
 
     @RegisterExtension
     static final Servers SERVERS = new Servers();
 
-    private static Members cluster;
+    private static Members<ServerProcess> cluster;
 
     @BeforeAll
     static void bootstrap() {
@@ -115,7 +113,7 @@ class ClusterIT {
     @Order(2)
     void putAtOneMember_isReadableAtAll() {
         for (ServerProcess writer : cluster.members()) {
-            String key = "by-" + writer.config().name();
+            String key = "by-" + writer.name();
             assertEquals("OK\n", out(writer, "put", key, "v"));
             for (ServerProcess reader : cluster.members()) {
                 assertEquals(key + "\nv\n", out(reader, "get", key));
@@ -123,8 +121,8 @@ class ClusterIT {
         }
         // operations.md §8.2: each member counts all puts it applied, whichever member the client asked
         for (ServerProcess member : cluster.members()) {
-            Await.until("puts of " + member.config().name(), TIMEOUT, () -> {
-                long puts = Members.puts(member);
+            Await.until("puts of " + member.name(), () -> {
+                long puts = member.puts();
                 return puts >= 3 && page(member, "/metrics").contains("\netcd_mvcc_put_total " + puts + "\n");
             });
         }
@@ -134,15 +132,14 @@ class ClusterIT {
     @Test
     @Order(3)
     void moveLeader_transfersLeadershipToTarget() {
-        ServerProcess deposed = Await.value("leadership moves", TIMEOUT, ClusterIT::moveLeader);
+        ServerProcess deposed = Await.value("leadership moves", ClusterIT::moveLeader);
         cluster.inOneTerm(() -> {
             ExternalCommand.Result rejected =
-                    etcdctl(deposed.endpoint(), "move-leader", Long.toHexString(Members.id(deposed)));
+                    etcdctl(deposed.endpoint(), "move-leader", Long.toHexString(deposed.id()));
             assertTrue(rejected.all().contains("no leader endpoint given"), rejected.all());
-            try (EtcdClient client = EtcdClient.connect(deposed.endpoint())) {
-                MoveLeaderRequest back = MoveLeaderRequest.newBuilder()
-                        .setTargetID(Members.id(deposed))
-                        .build();
+            try (EtcdClient client = deposed.connect()) {
+                MoveLeaderRequest back =
+                        MoveLeaderRequest.newBuilder().setTargetID(deposed.id()).build();
                 assertEquals(
                         "FAILED_PRECONDITION: etcdserver: not leader",
                         assertThrows(
@@ -160,14 +157,13 @@ class ClusterIT {
     private static Optional<ServerProcess> moveLeader() {
         ServerProcess leader = cluster.leader();
         ServerProcess follower = cluster.follower();
-        String target = Long.toHexString(Members.id(follower));
+        String target = Long.toHexString(follower.id());
         ExternalCommand.Result moved = all("move-leader", target);
         if (moved.exitCode() != 0) {
             return Optional.empty();
         }
         assertEquals(
-                "Leadership transferred from " + Long.toHexString(Members.id(leader)) + " to " + target + "\n",
-                moved.out());
+                "Leadership transferred from " + Long.toHexString(leader.id()) + " to " + target + "\n", moved.out());
         return Optional.of(leader).filter(before -> cluster.leader() == follower);
     }
 
@@ -178,22 +174,21 @@ class ClusterIT {
         ServerProcess killed = cluster.leader();
         killed.kill9();
         ServerProcess survivor = cluster.running().get(0);
-        Members.put(survivor, "without", "one");
+        survivor.put("without", "one");
         for (int i = 0; i < 50; i++) {
-            Members.put(survivor, "missed-" + i, "v");
+            survivor.put("missed-" + i, "v");
         }
         killed.restart();
         assertEquals("missed-49\nv\n", out(killed, "get", "missed-49"));
     }
 
     // M-11, M-12: the peers find the member at its new URL
-    @Tag("soak")
     @Test
     @Order(5)
     void memberThatMoves_isFoundAtItsNewUrl() {
         ServerProcess moving = cluster.follower();
         ServerProcess other = cluster.leader();
-        String id = Long.toHexString(Members.id(moving));
+        String id = Long.toHexString(moving.id());
         ServerConfig elsewhere =
                 moving.config().with(moving.config().dataDir(), moving.config().clientPort(), Ports.free(1)[0]);
         moving.kill9();
@@ -213,12 +208,11 @@ class ClusterIT {
     // M-2, M-3, M-5, M-10, M-14, OP-30, OP-35, OP-36, OP-58
     @Test
     @Order(6)
-    @Tag("soak")
     void newLearner_joinsIsPromotedAndExitsWhenRemoved() {
         ServerProcess any = cluster.follower();
         ServerConfig free = SERVERS.configure(ServerUnderTest.underTest());
         ExternalCommand.Result added = Await.value( // rejected as unhealthy while the peer connections are new (OP-55)
-                "a learner is added", TIMEOUT, () -> Optional.of(etcdctl(
+                "a learner is added", () -> Optional.of(etcdctl(
                                 any.endpoint(), "member", "add", "m4", "--learner", "--peer-urls=" + free.peerUrl()))
                         .filter(result -> result.exitCode() == 0));
         Matcher output = Pattern.compile("ETCD_INITIAL_CLUSTER=\"(.*)\"").matcher(added.out());
@@ -226,9 +220,9 @@ class ClusterIT {
         String id = added.out().replaceAll("(?s)^Member +([0-9a-f]+) .*", "$1");
         assertTrue(out(any, "member", "list").contains(id + ", unstarted, , " + free.peerUrl() + ", , true"));
         for (ServerProcess member : cluster.running()) {
-            assertEquals(4, Await.retry("members", TIMEOUT, () -> memberCount(member, true)));
+            assertEquals(4, Await.retry("members", () -> memberCount(member, true)));
         }
-        Await.until("a second learner is refused", TIMEOUT, () -> etcdctl(
+        Await.until("a second learner is refused", () -> etcdctl(
                         any.endpoint(), "member", "add", "m5", "--learner", "--peer-urls=http://127.0.0.1:1")
                 .all()
                 .contains("etcdserver: too many learner members in cluster"));
@@ -248,29 +242,25 @@ class ClusterIT {
 
         Await.until(
                 "the learner is promoted",
-                TIMEOUT,
                 () -> isDone(etcdctl(any.endpoint(), "member", "promote", id), "can only promote a learner"));
         assertTrue(out(any, "member", "list").contains(id + ", started, m4, "));
         Await.until(
                 "the new voter reads",
-                TIMEOUT,
                 () -> etcdctl(learner.endpoint(), "get", "by-m1").exitCode() == 0);
         assertEquals("OK\n", out(learner, "put", "by-m4", "v"));
         assertEquals("by-m4\nv\n", out(any, "get", "by-m4"));
 
         Await.until(
                 "the fourth is removed",
-                TIMEOUT,
                 () -> isDone(etcdctl(any.endpoint(), "member", "remove", id), "member not found"));
         assertEquals(0, learner.awaitExit());
-        learner.log().await("the member has been permanently removed from the cluster", TIMEOUT);
+        learner.log().await("the member has been permanently removed from the cluster", Await.TIMEOUT);
         assertEquals(3, out(any, "member", "list").lines().count());
         learner.relaunch();
         assertEquals(0, learner.awaitExit(), "a removed member cannot rejoin");
     }
 
     // OP-33, OP-35: the member fails to start, and the cluster keeps running
-    @Tag("soak")
     @Test
     @Order(7)
     void mismatchedInitialCluster_failsToStart() {
@@ -281,8 +271,7 @@ class ClusterIT {
                 free.in(three + ",m4=" + free.peerUrl(), "m4", "--initial-cluster-state", "existing"),
                 "member count is unequal");
         ServerProcess down = cluster.follower();
-        String without =
-                three.replace(down.config().name() + "=" + down.config().peerUrl(), "x=" + free.peerUrl());
+        String without = three.replace(down.name() + "=" + down.config().peerUrl(), "x=" + free.peerUrl());
         assertStartFails(
                 free.in(without, "x", "--initial-cluster-state", "existing"), "no match found for existing member");
         assertStartFails(
@@ -295,13 +284,12 @@ class ClusterIT {
                                 free.dataDir(),
                                 down.config().clientPort(),
                                 down.config().peerPort())
-                        .in(three, down.config().name(), "--replace-lost-disks=false"),
+                        .in(three, down.name(), "--replace-lost-disks=false"),
                 "has already been bootstrapped");
         down.restart();
     }
 
     // OP-38: a member with another token belongs to another cluster, even at the same address
-    @Tag("soak")
     @Test
     @Order(8)
     void otherClusterToken_isRejectedByPeers() {
@@ -312,8 +300,8 @@ class ClusterIT {
                         SERVERS.newDirectory().resolve("data"),
                         down.config().clientPort(),
                         down.config().peerPort())
-                .in(down.config().initialCluster(), down.config().name(), "--initial-cluster-token", "another"));
-        lost.log().await("cluster ID mismatch", TIMEOUT);
+                .in(down.config().initialCluster(), down.name(), "--initial-cluster-token", "another"));
+        lost.log().await("cluster ID mismatch", Await.TIMEOUT);
         assertEquals("OK\n", out(cluster.leader(), "put", "undisturbed", "v"));
         lost.kill9();
         down.restart();
@@ -322,7 +310,6 @@ class ClusterIT {
     // track record M4: a member is started on another member's data directory. It logs that, and recovers with the
     // right
     // directory.
-    @Tag("soak")
     @Test
     @Order(9)
     void startedOnPeersDataDir_logsItAndClusterRecovers() {
@@ -338,7 +325,7 @@ class ClusterIT {
                         other.config().dataDir(),
                         follower.config().clientPort(),
                         follower.config().peerPort()));
-        wrong.log().await("member ID mismatch", TIMEOUT);
+        wrong.log().await("member ID mismatch", Await.TIMEOUT);
         wrong.kill9();
         follower.restart();
         other.restart();
@@ -346,7 +333,6 @@ class ClusterIT {
     }
 
     // LM-1, MD-2, M6, OP-52, RG-3
-    @Tag("soak")
     @Test
     @Order(10)
     void quorumLost_servesSerializableReadsAndCanForceNewCluster() {
@@ -356,7 +342,7 @@ class ClusterIT {
                 other.kill9();
             }
         }
-        Await.until("no leader is known", TIMEOUT, () -> Members.status(survivor)
+        Await.until("no leader is known", () -> survivor.status()
                 .filter(status -> status.getLeader() == 0)
                 .isPresent());
         assertEquals("by-m1\nv\n", out(survivor, "get", "by-m1", "--consistency=s"));
@@ -379,7 +365,7 @@ class ClusterIT {
                         .exitCode());
         ServerProcess alone = SERVERS.launch(survivor.config()
                 .with(copy, survivor.config().clientPort(), survivor.config().peerPort())
-                .in(survivor.config().initialCluster(), survivor.config().name(), "--force-new-cluster"));
+                .in(survivor.config().initialCluster(), survivor.name(), "--force-new-cluster"));
         alone.awaitReady();
         String list = out(alone, "member", "list");
         assertEquals(1, list.lines().count(), list);
@@ -409,7 +395,7 @@ class ClusterIT {
     }
 
     private static int memberCount(ServerProcess member, boolean linearizable) {
-        try (EtcdClient client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
+        try (EtcdClient client = member.connect()) {
             MemberListRequest list =
                     MemberListRequest.newBuilder().setLinearizable(linearizable).build();
             return client.call(ClusterGrpc.getMemberListMethod(), list).getMembersCount();
@@ -420,7 +406,7 @@ class ClusterIT {
     private static void assertRequireLeaderCallsFail(ServerProcess member) {
         Metadata required = new Metadata();
         required.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-        try (EtcdClient client = EtcdClient.connect(member.endpoint())) {
+        try (EtcdClient client = member.connect()) {
             Channel channel =
                     ClientInterceptors.intercept(client.channel(), MetadataUtils.newAttachHeadersInterceptor(required));
             RangeRequest range = RangeRequest.newBuilder()
@@ -443,7 +429,7 @@ class ClusterIT {
     }
 
     private static <Q, R> void assertNoLeaderError(Channel channel, MethodDescriptor<Q, R> method, Q request) {
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertEquals(
                 "UNAVAILABLE: etcdserver: no leader",
                 assertThrows(StatusRuntimeException.class, () -> ClientCalls.blockingServerStreamingCall(
@@ -459,7 +445,7 @@ class ClusterIT {
 
     /** The output of a command at one member. The command must succeed, except during an election. */
     private static String out(ServerProcess member, String... command) {
-        return Await.value(String.join(" ", command), TIMEOUT, () -> {
+        return Await.value(String.join(" ", command), () -> {
             ExternalCommand.Result result = etcdctl(member.endpoint(), command);
             boolean again = result.exitCode() != 0
                     && NO_LEADER_ERRORS.matcher(result.all()).find();

@@ -23,7 +23,6 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -33,9 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests members whose disk silently returns wrong data (docs/operations/lost-disks.md). */
-@Tag("soak")
+@Tag("fault")
 class CorruptStoreIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String KEY = "balance";
     private static final String CORRUPT_ERROR = "etcdserver: the data of this member is corrupt, it is being replaced";
 
@@ -46,25 +44,25 @@ class CorruptStoreIT {
     void divergentValue_memberIsReportedAndRepairedFromPeers() throws IOException {
         Assumptions.assumeTrue(
                 ServerUnderTest.underTest() == ServerUnderTest.ACTD, "in etcd the operator has to replace the member");
-        Members cluster =
+        Members<ServerProcess> cluster =
                 Members.start(servers, 3, "--feature-gates=CompactHashCheck=true", "--compact-hash-check-time=100ms");
         ServerProcess corrupt = cluster.follower();
-        String id = Long.toHexString(Members.id(corrupt));
-        long revision = Members.put(corrupt, KEY, "100").getHeader().getRevision();
+        String id = Long.toHexString(corrupt.id());
+        long revision = corrupt.put(KEY, "100").getHeader().getRevision();
         cluster.awaitEqualHashes();
 
         corrupt.terminate();
         change(corrupt.config().dataDir().resolve("member").resolve("snap"), "999");
         corrupt.restart();
 
-        try (EtcdClient client = EtcdClient.connect(corrupt.endpoint())) {
+        try (EtcdClient client = corrupt.connect()) {
             awaitLocalRead(client, "999");
             client.compact(revision);
             awaitLocalRead(client, CORRUPT_ERROR);
-            Members.put(cluster.leader(), "meanwhile", "writes go on");
+            cluster.leader().put("meanwhile", "writes go on");
             awaitLocalRead(client, "100");
         }
-        assertEquals("writes go on", Members.get(corrupt, "meanwhile"));
+        assertEquals("writes go on", corrupt.get("meanwhile"));
         cluster.awaitEqualHashes();
         String named = "the data of member " + id + " is corrupt";
         assertTrue(cluster.members().stream()
@@ -77,7 +75,7 @@ class CorruptStoreIT {
     void periodicOrInitialCheck_repairsWithoutCompaction(String flag) throws IOException {
         ServerProcess corrupt = stoppedFollower(flag);
         change(corrupt.config().dataDir().resolve("member/snap"), "999");
-        try (EtcdClient client = EtcdClient.connect(corrupt.restart().endpoint())) {
+        try (EtcdClient client = corrupt.restart().connect()) {
             awaitLocalRead(client, "100");
         }
     }
@@ -88,7 +86,7 @@ class CorruptStoreIT {
         Assumptions.assumeTrue(System.getenv("ETCD_BACKEND") == null, "this is about the files of LevelDB");
         ServerProcess corrupted = stoppedFollower();
         corrupted.restart(); // a restart writes an SST file
-        if (!hasNewestRevision) Members.put(corrupted, "later", "1");
+        if (!hasNewestRevision) corrupted.put("later", "1");
         corrupted.terminate();
         var revisions = corrupted.config().dataDir().resolve("member/snap/db/revisions");
         try (var tables = Files.newDirectoryStream(revisions, "*.sst")) {
@@ -97,16 +95,16 @@ class CorruptStoreIT {
             content[content.length / 4] ^= 1;
             Files.write(table, content);
         }
-        assertEquals("100", Members.get(corrupted.restart(), KEY));
-        corrupted.log().await("checksum", TIMEOUT);
+        assertEquals("100", corrupted.restart().get(KEY));
+        corrupted.log().await("checksum", Await.TIMEOUT);
     }
 
     private ServerProcess stoppedFollower(String... flags) {
         Assumptions.assumeTrue(
                 ServerUnderTest.underTest() == ServerUnderTest.ACTD, "in etcd the operator has to replace the member");
-        Members cluster = Members.start(servers, 3, flags);
+        Members<ServerProcess> cluster = Members.start(servers, 3, flags);
         ServerProcess follower = cluster.follower();
-        Members.put(follower, KEY, "100");
+        follower.put(KEY, "100");
         cluster.awaitEqualHashes();
         follower.terminate();
         return follower;
@@ -114,7 +112,7 @@ class CorruptStoreIT {
 
     /** Polls often, because a small store is replaced within seconds. */
     private static void awaitLocalRead(EtcdClient client, String expected) {
-        Await.until(expected, TIMEOUT, () -> expected.equals(localRead(client)));
+        Await.until(expected, () -> expected.equals(localRead(client)));
     }
 
     /** The result of a serializable read of the key: its value, or the error text. */

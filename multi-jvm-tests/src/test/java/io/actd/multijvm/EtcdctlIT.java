@@ -12,7 +12,6 @@ import io.actd.testkit.Etcd;
 import io.actd.testkit.LogLines;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +29,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 class EtcdctlIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
-
     @RegisterExtension
     static final Servers SERVERS = new Servers();
 
@@ -187,9 +184,9 @@ class EtcdctlIT {
     }
 
     private static void awaitValue(String key, String value) {
-        Await.until(key, TIMEOUT, () -> run(server, "", "get", key, "--print-value-only")
-                .out()
-                .equals(value + "\n"));
+        Await.until(
+                key,
+                () -> run(server, "", "get", key, "--print-value-only").out().equals(value + "\n"));
     }
 
     private static String watched(ServerProcess of, String format) throws IOException {
@@ -199,7 +196,7 @@ class EtcdctlIT {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            Await.until("watch shows an event", TIMEOUT, () -> {
+            Await.until("watch shows an event", () -> {
                 run(of, "", "put", "w0", "again and again until the watch is there");
                 return !lines.all().isEmpty();
             });
@@ -207,7 +204,7 @@ class EtcdctlIT {
             run(of, "", "put", "w1", "two");
             run(of, "", "del", "w1");
             run(of, "", "put", "wz", "end");
-            lines.await(format.equals("json") ? "\"d3o=\"" : "wz", TIMEOUT);
+            lines.await(format.equals("json") ? "\"d3o=\"" : "wz", Await.TIMEOUT);
             List<String> shown = lines.all();
             int from = 0;
             while (!shown.get(from).contains(format.equals("json") ? "\"dzE=\"" : "w1")) {

@@ -15,11 +15,8 @@ import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
-import io.grpc.MethodDescriptor;
-import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,9 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A member that is killed at any point of its first start must serve after a restart with the same command line. The
  * kill times are spread over the whole startup; {@code -Dfaults.scale=10} tries ten times as many.
  */
+@Tag("fault")
 class FirstStartIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @RegisterExtension
     final Servers servers = new Servers();
 
@@ -44,7 +40,6 @@ class FirstStartIT {
                 ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd's first start cannot always be repeated");
     }
 
-    @Tag("soak")
     @Test
     void singleMemberKilledAtAnyMoment_nextStartServes() {
         long wholeNanos = startupNanos();
@@ -67,7 +62,6 @@ class FirstStartIT {
                 "backend-after-revisions",
                 "backend-after-flush"
             })
-    @Tag("soak")
     void singleMemberKilledAtFailpoint_nextStartServes(String failpoint) {
         ServerConfig config = servers.configure(ServerUnderTest.underTest());
         ServerProcess dying =
@@ -76,13 +70,14 @@ class FirstStartIT {
         assertServes(servers.launch(config).awaitReady());
     }
 
-    @Tag("soak")
     @Test
+    @Tag("soak")
     void initialMemberKilledAtAnyMoment_clusterBootstraps() {
         long wholeNanos = startupNanos() * 2; // three at once take longer
         int moments = FaultCluster.times(1);
         for (int i = 0; i < moments; i++) {
-            Members cluster = Members.launch(servers, 3);
+            var configs = servers.configureCluster(ServerUnderTest.ACTD, 3);
+            var cluster = new Members<>(configs.stream().map(servers::launch).toList());
             ServerProcess killed = cluster.member(i % 3);
             killAfter(killed, wholeNanos * (2 * i + 1) / (2 * moments));
             killed.relaunch();
@@ -93,14 +88,14 @@ class FirstStartIT {
     }
 
     /** The joining member always receives a snapshot, because the first member's log is compacted. */
-    @Tag("soak")
     @Test
+    @Tag("soak")
     void joiningMemberKilledAtAnyMoment_joinsAndVotes() {
         long wholeNanos = startupNanos();
         String[] shortLog = {"--snapshot-count=5", "--snapshot-catchup-entries=5"};
         ServerProcess first = servers.start(shortLog);
         for (int i = 0; i < 50; i++) {
-            Members.put(first, "key" + i, "value");
+            first.put("key" + i, "value");
         }
         int moments = FaultCluster.times(1);
         for (int i = 0; i < moments; i++) {
@@ -119,7 +114,6 @@ class FirstStartIT {
         }
     }
 
-    @Tag("soak")
     @Test
     void peerDoesNotRespond_joiningMemberSaysWhyAndKeepsTrying() {
         ServerProcess first = servers.start();
@@ -128,7 +122,7 @@ class FirstStartIT {
         first.pause();
         String cluster = "default=" + first.config().peerUrl() + ",m=" + config.peerUrl();
         ServerProcess joining = servers.launch(config.in(cluster, "m", "--initial-cluster-state", "existing"));
-        joining.log().await(first.config().peerUrl() + ": connected, but no response within", TIMEOUT);
+        joining.log().await(first.config().peerUrl() + ": connected, but no response within", Await.TIMEOUT);
         first.resume();
         joining.awaitReady();
     }
@@ -144,14 +138,13 @@ class FirstStartIT {
     }
 
     private static void killAfter(ServerProcess starting, long nanos) {
-        long until = System.nanoTime() + nanos;
-        Await.until("the moment comes", TIMEOUT, () -> System.nanoTime() >= until);
+        Await.elapse(Duration.ofNanos(nanos));
         starting.kill9();
     }
 
     private static void assertServes(ServerProcess member) {
-        Members.put(member, "started", "again");
-        assertEquals("again", Members.get(member, "started"));
+        member.put("started", "again");
+        assertEquals("again", member.get("started"));
     }
 
     private static long addLearner(ServerProcess at, String peerUrl) {
@@ -159,7 +152,7 @@ class FirstStartIT {
                 .addPeerURLs(peerUrl)
                 .setIsLearner(true)
                 .build();
-        try (EtcdClient client = EtcdClient.connect(at.endpoint())) {
+        try (EtcdClient client = at.connect()) {
             return client.call(ClusterGrpc.getMemberAddMethod(), request)
                     .getMember()
                     .getID();
@@ -169,28 +162,11 @@ class FirstStartIT {
     private static void promote(ServerProcess at, long id) {
         MemberPromoteRequest request =
                 MemberPromoteRequest.newBuilder().setID(id).build();
-        retryUntilDone(at, ClusterGrpc.getMemberPromoteMethod(), request, "can only promote a learner member");
+        at.callUntilDone(ClusterGrpc.getMemberPromoteMethod(), request, "can only promote a learner member");
     }
 
     private static void remove(ServerProcess at, long id) {
         MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(id).build();
-        retryUntilDone(at, ClusterGrpc.getMemberRemoveMethod(), request, "member not found");
-    }
-
-    /**
-     * Retries until the change is made. {@code alreadyDone} is the error text that means an earlier attempt made it.
-     */
-    private static <Q, R> void retryUntilDone(
-            ServerProcess at, MethodDescriptor<Q, R> method, Q request, String alreadyDone) {
-        try (EtcdClient client = EtcdClient.connect(at.endpoint())) {
-            Await.pollSlowly(method.getBareMethodName(), TIMEOUT, () -> {
-                try {
-                    return Optional.of(client.call(method, request));
-                } catch (StatusRuntimeException e) {
-                    String why = String.valueOf(e.getStatus().getDescription());
-                    return why.endsWith(alreadyDone) ? Optional.of(why) : Optional.empty();
-                }
-            });
-        }
+        at.callUntilDone(ClusterGrpc.getMemberRemoveMethod(), request, "member not found");
     }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.cluster.ScrapedMetrics;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Members;
@@ -23,7 +22,6 @@ import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.testkit.check.KeyRange;
 import io.grpc.StatusRuntimeException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,11 +33,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Members with the heap of a 256 MiB container stop accepting keys before it is full, and keep working at that limit. */
-@Tag("slow")
+@Tag("fault")
 class FullHeapIT {
     private static final Map<String, String> SMALL_HEAP =
             Map.of("ACTD_JAVA_OPTS", "-XX:+UseSerialGC -Xmn32m -Xmx128m -XX:SurvivorRatio=2");
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final long LEASE = 0x7123456789abcdefL;
 
     enum Shape {
@@ -85,24 +82,24 @@ class FullHeapIT {
         var cluster = Members.start(servers, SMALL_HEAP, 3, "--snapshot-catchup-entries=10");
         var leader = cluster.leader();
         var follower = cluster.follower();
-        try (var client = EtcdClient.connect(leader.endpoint(), TIMEOUT)) {
+        try (var client = leader.connect()) {
             var grant = LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(36_000);
             client.call(LeaseGrpc.getLeaseGrantMethod(), grant.build());
             fill(leader, shape, 0.9);
             cluster.awaitEqualHashes();
             follower.kill9();
             // Enough for the leader to release the WAL segments that the follower needs.
-            for (int i = 0; i < 150; i++) Await.retry("a put", TIMEOUT, () -> client.put("large", "v".repeat(1 << 20)));
+            for (int i = 0; i < 150; i++) Await.retry("a put", () -> client.put("large", "v".repeat(1 << 20)));
             fill(leader, shape, 1);
         }
         if (shape == Shape.LEASED_KEYS) assertTrue(puts.get() > 1_000_000, puts + " keys");
         restart(List.of(follower));
         cluster.awaitEqualHashes();
-        follower.log().await("applied snapshot", TIMEOUT);
+        follower.log().await("applied snapshot", Await.TIMEOUT);
 
         cluster.members().forEach(ServerProcess::kill9);
         restart(cluster.members());
-        try (var client = EtcdClient.connect(follower.endpoint(), TIMEOUT)) {
+        try (var client = follower.connect()) {
             client.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
         }
         var snapshot = servers.newDirectory().resolve("snapshot.db").toString();
@@ -115,16 +112,16 @@ class FullHeapIT {
     private static void restart(List<ServerProcess> members) {
         members.forEach(ServerProcess::relaunch);
         for (var member : members) {
-            Await.pollSlowly("a restart", TIMEOUT, () -> {
+            Await.pollSlowly("a restart", () -> {
                 assertTrue(member.isAlive());
-                return Members.status(member);
+                return member.status();
             });
         }
     }
 
     /** Writes until that part of the limit is used; for 1, until the member reports that it is full. */
     private void fill(ServerProcess member, Shape shape, double part) {
-        try (var client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
+        try (var client = member.connect()) {
             for (int txns = 0;
                     part == 1 || txns % (shape.putsPerTxn == 1 ? 1 : 4) != 0 || used(member) < part;
                     txns++) {
@@ -140,24 +137,23 @@ class FullHeapIT {
             assertEquals(
                     "etcdserver: mvcc: database space exceeded", e.getStatus().getDescription());
             assertEquals(1, used(member), 0.05);
-            member.log().await("have filled their part of the heap", TIMEOUT);
+            member.log().await("have filled their part of the heap", Await.TIMEOUT);
         }
     }
 
     private static double used(ServerProcess member) {
-        var metrics = ScrapedMetrics.await(member, TIMEOUT);
+        var metrics = ScrapedMetrics.await(member);
         return metrics.value("actd_memory_held_bytes{holder=\"state\"}").orElseThrow()
                 / metrics.value("actd_memory_limit_bytes{holder=\"state\"}").orElseThrow();
     }
 
-    private static void deleteAllAndWriteAgain(Members cluster) {
-        try (var client = EtcdClient.connect(cluster.leader().endpoint(), TIMEOUT)) {
+    private static void deleteAllAndWriteAgain(Members<ServerProcess> cluster) {
+        try (var client = cluster.leader().connect()) {
             var all = DeleteRangeRequest.newBuilder().setKey(KeyRange.ZERO).setRangeEnd(KeyRange.ZERO);
-            var deleted =
-                    Await.retry("the delete", TIMEOUT, () -> client.call(KVGrpc.getDeleteRangeMethod(), all.build()));
+            var deleted = Await.retry("the delete", () -> client.call(KVGrpc.getDeleteRangeMethod(), all.build()));
             client.compact(deleted.getHeader().getRevision());
             for (var member : cluster.members()) {
-                Await.until("free memory", TIMEOUT, () -> used(member) < 0.01);
+                Await.until("free memory", () -> used(member) < 0.01);
             }
             var alarms = MaintenanceGrpc.getAlarmMethod();
             for (var alarm :

@@ -32,7 +32,6 @@ import io.etcd.jetcd.support.CloseableClient;
 import io.etcd.jetcd.support.Observers;
 import io.etcd.jetcd.watch.WatchEvent;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -50,8 +49,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests jetcd 0.8.5, the common Java client, against one member. */
 class JetcdIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     @RegisterExtension
     static final Servers SERVERS = new Servers();
 
@@ -274,7 +271,7 @@ class JetcdIT {
                     written.add("v" + round + "." + i);
                     put("w" + i, "v" + round + "." + i);
                 }
-                Await.until("events of round " + round, TIMEOUT, () -> seen.size() >= written.size());
+                Await.until("events of round " + round, () -> seen.size() >= written.size());
                 assertEquals(
                         written,
                         seen.stream()
@@ -284,7 +281,7 @@ class JetcdIT {
                 server.restart();
             }
             get(client.getKVClient().delete(bytes("w0")));
-            Await.until("delete event", TIMEOUT, () -> seen.size() == written.size() + 1);
+            Await.until("delete event", () -> seen.size() == written.size() + 1);
             WatchEvent last = seen.get(seen.size() - 1);
             assertEquals(WatchEvent.EventType.DELETE, last.getEventType());
             assertEquals("v2.0", text(last.getPrevKV().getValue()));
@@ -302,7 +299,7 @@ class JetcdIT {
                 WatchOption.builder().withRevision(first).withNoPut(true).build();
         try (Watch.Watcher watcher =
                 client.getWatchClient().watch(bytes("h"), options, response -> seen.addAll(response.getEvents()))) {
-            Await.until("delete event", TIMEOUT, () -> !seen.isEmpty());
+            Await.until("delete event", () -> !seen.isEmpty());
             assertEquals(WatchEvent.EventType.DELETE, seen.get(0).getEventType());
             assertEquals(1, seen.size());
         }
@@ -359,10 +356,10 @@ class JetcdIT {
                         PutOption.builder().withLeaseId(lease).build()));
         List<LeaseKeepAliveResponse> renewals = new CopyOnWriteArrayList<>();
         try (CloseableClient keepAlive = client.getLeaseClient().keepAlive(lease, Observers.observer(renewals::add))) {
-            Await.until("six renewals, longer than the lease", TIMEOUT, () -> renewals.size() >= 6);
+            Await.until("six renewals, longer than the lease", () -> renewals.size() >= 6);
             assertEquals(1, range("e", GetOption.builder()).getCount());
         }
-        Await.until("expiry", TIMEOUT, () -> range("e", GetOption.builder()).getCount() == 0);
+        Await.until("expiry", () -> range("e", GetOption.builder()).getCount() == 0);
     }
 
     // spec MT-9, MT-15, M-1, M-2, CT-20
@@ -388,7 +385,7 @@ class JetcdIT {
 
     private void assertRejected(String text, CompletableFuture<?> response) {
         ExecutionException error =
-                assertThrows(ExecutionException.class, () -> response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+                assertThrows(ExecutionException.class, () -> response.get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         assertTrue(String.valueOf(error.getMessage()).endsWith(text), () -> error.getMessage() + " is not " + text);
     }
 
@@ -408,7 +405,7 @@ class JetcdIT {
 
     private static <T> T get(CompletableFuture<T> future) {
         try {
-            return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            return future.get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new AssertionError(e);
         } catch (InterruptedException e) {

@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.load.LargeRequests;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.Servers;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,16 +20,13 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Large, valid requests of all kinds, in random order and at the same time, against three members with the heap of a 256 MiB
  * container. {@code -Dfaults.seed=N} chooses another order, {@code -Dfaults.scale=N} runs N rounds.
  */
-@Isolated
-@Tag("slow")
+@Tag("fault")
 class LargeRequestsIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String HEAP = "-XX:+UseSerialGC -Xmn32m -Xmx128m -XX:SurvivorRatio=2 -XX:TieredStopAtLevel=1";
 
     @RegisterExtension
@@ -44,8 +39,7 @@ class LargeRequestsIT {
         var cluster = Members.start(servers, Map.of("ACTD_JAVA_OPTS", HEAP), 3);
         for (int round = 0; round < Integer.getInteger("faults.scale", 1); round++) {
             fillWhileAFollowerIsDown(cluster);
-            try (var client =
-                    EtcdClient.connect(cluster.member(random.nextInt(3)).endpoint(), TIMEOUT)) {
+            try (var client = cluster.member(random.nextInt(3)).connect()) {
                 var requests = new LargeRequests(client, random);
                 var kinds = new ArrayList<>(requests.kinds().keySet());
                 Collections.shuffle(kinds, random);
@@ -53,7 +47,7 @@ class LargeRequestsIT {
                 cluster.awaitEqualHashes();
                 assertAllAlive(cluster, "all other requests");
 
-                try (var watcher = EtcdClient.connect(cluster.follower().endpoint())) {
+                try (var watcher = cluster.follower().connect()) {
                     new LargeRequests(watcher, random).watchValues(0);
                     assertTrue(requests.deleteValues() > LargeRequests.VALUES * 1_400_000L);
                     assertAllAlive(cluster, "the delete");
@@ -63,8 +57,8 @@ class LargeRequestsIT {
             }
             cluster.members().forEach(ServerProcess::relaunch);
             cluster.members().forEach(ServerProcess::awaitReady);
-            try (var client = EtcdClient.connect(cluster.leader().endpoint(), TIMEOUT)) {
-                long revision = Await.retry("a put", TIMEOUT, () -> client.put("after", "restart"))
+            try (var client = cluster.leader().connect()) {
+                long revision = Await.retry("a put", () -> client.put("after", "restart"))
                         .getHeader()
                         .getRevision();
                 assertEquals(0, client.get("value/000").getCount());
@@ -76,16 +70,16 @@ class LargeRequestsIT {
     }
 
     /** The follower misses more than its heap, and must catch up. */
-    private void fillWhileAFollowerIsDown(Members cluster) {
+    private void fillWhileAFollowerIsDown(Members<ServerProcess> cluster) {
         var lagging = cluster.follower();
         lagging.kill9();
-        try (var client = EtcdClient.connect(cluster.leader().endpoint(), TIMEOUT)) {
+        try (var client = cluster.leader().connect()) {
             new LargeRequests(client, random).fillValues();
         }
         lagging.restart();
     }
 
-    private void sendFromThreeClients(Members cluster, Queue<String> kinds) {
+    private void sendFromThreeClients(Members<ServerProcess> cluster, Queue<String> kinds) {
         try (var threads = Executors.newCachedThreadPool()) {
             cluster.members().stream()
                     .map(member -> {
@@ -97,8 +91,8 @@ class LargeRequestsIT {
         }
     }
 
-    private static void send(Members cluster, ServerProcess member, Queue<String> kinds, Random random) {
-        try (var client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
+    private static void send(Members<ServerProcess> cluster, ServerProcess member, Queue<String> kinds, Random random) {
+        try (var client = member.connect()) {
             var requests = new LargeRequests(client, random);
             for (var kind = kinds.poll(); kind != null; kind = kinds.poll()) {
                 requests.kinds().get(kind).run();
@@ -107,7 +101,7 @@ class LargeRequestsIT {
         }
     }
 
-    private static void assertAllAlive(Members cluster, String after) {
+    private static void assertAllAlive(Members<ServerProcess> cluster, String after) {
         var crashed = cluster.members().stream().filter(member -> !member.isAlive());
         assertEquals(List.of(), crashed.map(ServerProcess::logFile).toList(), "members that crashed after " + after);
     }

@@ -27,15 +27,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A disk is lost, corrupted, copied or rolled back, and the member is restarted with its unchanged command line
  * (docs/operations/lost-disks.md). etcd loses acknowledged writes in the first two tests.
  */
-@Tag("slow")
+@Tag("fault")
 class LostDiskIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("ready.seconds", 60));
     private static final String WAITING = "waiting for other members";
 
     @RegisterExtension
     final Servers servers = new Servers();
 
-    private Members cluster;
+    private Members<ServerProcess> cluster;
     private ServerProcess m1;
     private ServerProcess m2;
     private ServerProcess m3;
@@ -60,19 +59,16 @@ class LostDiskIT {
 
         m2.relaunch();
         m3.relaunch();
-        m3.log().await(WAITING, TIMEOUT);
+        m3.log().await(WAITING, Await.TIMEOUT);
         assertNotServing(m2);
         assertNotServing(m3);
 
         m1.relaunch();
         cluster.members().forEach(ServerProcess::awaitReady);
-        cluster.members()
-                .forEach(member ->
-                        assertEquals(50, count(member), member.config().name()));
+        cluster.members().forEach(member -> assertEquals(50, count(member), member.name()));
         cluster.awaitEqualHashes();
     }
 
-    @Tag("soak")
     @Test
     void twoOfThreeDisksLost_noSecondClusterBootstraps() {
         put(m1, 100);
@@ -83,10 +79,10 @@ class LostDiskIT {
 
         m2.relaunch();
         m3.relaunch();
-        m2.log().await(WAITING, TIMEOUT);
-        m3.log().await(WAITING, TIMEOUT);
+        m2.log().await(WAITING, Await.TIMEOUT);
+        m3.log().await(WAITING, Await.TIMEOUT);
         m1.relaunch();
-        m1.log().await("became pre-candidate", TIMEOUT); // it cannot know whether it has every acknowledged write
+        m1.log().await("became pre-candidate", Await.TIMEOUT); // it cannot know whether it has every acknowledged write
         cluster.members().forEach(LostDiskIT::assertNotServing);
         m1.kill9();
 
@@ -95,7 +91,6 @@ class LostDiskIT {
         assertEquals(100, count(alone));
     }
 
-    @Tag("soak")
     @Test
     void diskRolledBack_isReplaced() throws IOException {
         put(m1, 10);
@@ -109,11 +104,10 @@ class LostDiskIT {
         restoreImage(image, m3);
         m3.relaunch();
         assertCaughtUp(m3, 100);
-        m3.log().await("rolled back to an earlier state", TIMEOUT);
+        m3.log().await("rolled back to an earlier state", Await.TIMEOUT);
     }
 
     /** A volume is missing at the start of its member and is attached again later. */
-    @Tag("soak")
     @Test
     void oldDiskComesBackAfterItWasReplaced_isReplacedItself() throws IOException {
         put(m1, 10);
@@ -130,7 +124,6 @@ class LostDiskIT {
         assertCaughtUp(m3, 100);
     }
 
-    @Tag("soak")
     @Test
     void diskCopyStartedBesideOriginal_isRejected() throws IOException {
         put(m1, 10);
@@ -141,7 +134,7 @@ class LostDiskIT {
         int[] ports = Ports.free(2);
         ServerProcess copy = servers.launch(m3.config().with(copied, ports[0], ports[1]));
         assertEquals(1, copy.awaitExit(), () -> copy.log().tail(20));
-        copy.log().await("is a copy of its data", TIMEOUT);
+        copy.log().await("is a copy of its data", Await.TIMEOUT);
         put(m1, 20);
         cluster.awaitEqualHashes();
     }
@@ -174,7 +167,7 @@ class LostDiskIT {
 
     private static void put(ServerProcess at, int count) {
         for (int i = 0; i < count; i++) {
-            Members.put(at, "acked" + i, "value");
+            at.put("acked" + i, "value");
         }
     }
 
@@ -185,12 +178,12 @@ class LostDiskIT {
     private static void assertNotServing(ServerProcess member) {
         assertFalse(
                 serves(member),
-                () -> member.config().name() + " serves:\n" + member.log().tail(20));
+                () -> member.name() + " serves:\n" + member.log().tail(20));
     }
 
     private static boolean serves(ServerProcess member) {
         try (EtcdClient client = EtcdClient.connect(member.endpoint(), Duration.ofSeconds(1))) {
-            client.put("served", "by " + member.config().name());
+            client.put("served", "by " + member.name());
             return true;
         } catch (StatusRuntimeException rejected) {
             return false;
@@ -203,8 +196,8 @@ class LostDiskIT {
                 .setRangeEnd(EtcdClient.bytes("ackee"))
                 .setCountOnly(true)
                 .build();
-        try (EtcdClient client = EtcdClient.connect(member.endpoint())) {
-            return Await.retry("count", TIMEOUT, () -> client.call(KVGrpc.getRangeMethod(), all))
+        try (EtcdClient client = member.connect()) {
+            return Await.retry("count", () -> client.call(KVGrpc.getRangeMethod(), all))
                     .getCount();
         }
     }

@@ -11,7 +11,6 @@ import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.grpc.StatusRuntimeException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoublePredicate;
@@ -32,16 +31,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * (operations.md §8).
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("slow")
+@Tag("fault")
 class MetricsIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MORE_THAN_THE_LOG_KEEPS = 300;
     private static final String FAILED = "etcd_server_proposals_failed_total";
 
     @RegisterExtension
     static final Servers SERVERS = new Servers();
 
-    private static Members cluster;
+    private static Members<ServerProcess> cluster;
 
     @BeforeAll
     static void bootstrap() {
@@ -110,13 +108,12 @@ class MetricsIT {
     /** The member counts every put it has applied, whichever member the client asked. */
     private static void awaitPutCount(ServerProcess member) {
         String series = "etcd_server_apply_duration_seconds_count{op=\"Put\",success=\"true\",version=\"v3\"}";
-        Await.until(series, TIMEOUT, () -> {
+        Await.until(series, () -> {
             double shown = current(member, series);
-            return shown >= 20 && shown == Members.puts(member);
+            return shown >= 20 && shown == member.puts();
         });
     }
 
-    @Tag("soak")
     @Test
     @Order(3)
     void leaderKilled_isReportedUnreachableAndCatchesUp() {
@@ -142,7 +139,8 @@ class MetricsIT {
         }
         awaitAny(survivors, "etcd_network_peer_sent_failures_total{To=\"" + id + "\"}");
         puts(survivors.get(0), MORE_THAN_THE_LOG_KEEPS);
-        for (ServerProcess survivor : survivors) survivor.log().await("saved snapshot to disk", TIMEOUT); // spec OP-89
+        for (ServerProcess survivor : survivors)
+            survivor.log().await("saved snapshot to disk", Await.TIMEOUT); // spec OP-89
 
         killed.restart();
         for (ServerProcess member : cluster.members()) {
@@ -152,13 +150,12 @@ class MetricsIT {
 
     @Test
     @Order(4)
-    @Tag("soak")
     void proposalWithoutAMajority_isCountedAsFailed() {
         ServerProcess left = cluster.follower();
         cluster.members().stream().filter(member -> member != left).forEach(ServerProcess::kill9);
         awaitValue(left, "etcd_server_has_leader", 0);
         double failed = current(left, FAILED);
-        try (EtcdClient client = EtcdClient.connect(left.endpoint())) {
+        try (EtcdClient client = left.connect()) {
             assertThrows(StatusRuntimeException.class, () -> client.put("k", "v"));
         }
         awaitValue(left, FAILED, failed + 1);
@@ -167,16 +164,16 @@ class MetricsIT {
 
     /** Each call puts the same keys. */
     private static void puts(ServerProcess at, int count) {
-        try (EtcdClient client = EtcdClient.connect(at.endpoint())) {
+        try (EtcdClient client = at.connect()) {
             for (int i = 0; i < count; i++) {
                 String key = "key-" + i;
-                Await.retry(key + " is put", TIMEOUT, () -> client.put(key, "v"));
+                Await.retry(key + " is put", () -> client.put(key, "v"));
             }
         }
     }
 
     private static String hex(ServerProcess member) {
-        return Long.toHexString(Members.id(member));
+        return Long.toHexString(member.id());
     }
 
     private static String between(ServerProcess local, ServerProcess remote) {
@@ -185,7 +182,7 @@ class MetricsIT {
 
     /** Waits until one of the members has a positive value. It may be any of them, because the leader may change. */
     private static ServerProcess awaitAny(List<ServerProcess> members, String series) {
-        return Await.value(series, TIMEOUT, () -> members.stream()
+        return Await.value(series, () -> members.stream()
                 .filter(member -> ScrapedMetrics.of(member)
                         .value(series)
                         .filter(n -> n > 0)
@@ -194,7 +191,7 @@ class MetricsIT {
     }
 
     private static void awaitLeaderGauge(ServerProcess member) {
-        Await.until("place of " + member.config().name(), TIMEOUT, () -> {
+        Await.until("place of " + member.name(), () -> {
             boolean shown = current(member, "etcd_server_is_leader") == 1;
             return shown == (member == cluster.leader());
         });
@@ -202,7 +199,7 @@ class MetricsIT {
 
     /** The current value, as soon as the member responds. */
     private static double current(ServerProcess member, String series) {
-        return ScrapedMetrics.await(member, TIMEOUT).value(series).orElseThrow();
+        return ScrapedMetrics.await(member).value(series).orElseThrow();
     }
 
     private static void awaitValue(ServerProcess member, String series, double value) {
@@ -210,7 +207,7 @@ class MetricsIT {
     }
 
     private static void await(ServerProcess member, String series, DoublePredicate expected) {
-        Await.until(series + " of " + member.config().name(), TIMEOUT, () -> ScrapedMetrics.of(member)
+        Await.until(series + " of " + member.name(), () -> ScrapedMetrics.of(member)
                 .value(series)
                 .filter(expected::test)
                 .isPresent());

@@ -3,7 +3,6 @@ package io.actd.multijvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;
@@ -19,14 +18,12 @@ import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.testkit.Etcd;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Future;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -35,7 +32,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class MigrationIT {
     private static final int KEYS_PER_TXN = 100;
     private static final long LEASE = 0x1234567890L;
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     final Servers servers = new Servers();
@@ -43,7 +39,7 @@ class MigrationIT {
     /** The data that must not change during the migration. The hash covers every revision of every key. */
     private record Contents(long revision, int hash, List<?> keyValues, SortedSet<String> leaseKeys, String users) {
         static Contents of(ServerProcess member) {
-            try (var client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
+            try (var client = member.connect()) {
                 var hash = client.hashKv(0);
                 return new Contents(
                         hash.getHeader().getRevision(),
@@ -86,7 +82,7 @@ class MigrationIT {
 
     /** Writes keys with history, leases, and users with permissions, and compacts in between. */
     private static void fill(ServerProcess member, int keys) throws Exception {
-        try (var client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
+        try (var client = member.connect()) {
             client.call(
                     LeaseGrpc.getLeaseGrantMethod(),
                     LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(36_000).build());
@@ -119,12 +115,6 @@ class MigrationIT {
         return txn.build();
     }
 
-    private List<ServerProcess> start(List<ServerConfig> configs) {
-        var members = configs.stream().map(servers::launch).collect(Collectors.toList());
-        members.forEach(ServerProcess::awaitReady);
-        return members;
-    }
-
     /** Converts the members' data into new directories for the other server. */
     private List<ServerConfig> migrate(List<ServerConfig> members, ServerUnderTest target, String command) {
         return members.stream()
@@ -137,35 +127,37 @@ class MigrationIT {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("soak")
     void etcdCluster_migratesToActdAndBack() throws Exception {
         migrateAndReturn(3, 100_000);
     }
 
     @Test
+    @Tag("slow")
     void singleEtcdMember_migratesToActdAndBack() throws Exception {
         migrateAndReturn(1, 2_000);
     }
 
     private void migrateAndReturn(int size, int keys) throws Exception {
         var etcd = servers.configureCluster(ServerUnderTest.ETCD, size);
-        var members = start(etcd);
+        var members = Members.start(servers, etcd).members();
         fill(members.getFirst(), keys);
         Members.awaitEqualHashes(members);
         var before = Contents.of(members.getFirst());
         members.forEach(ServerProcess::terminate);
 
         var actd = migrate(etcd, ServerUnderTest.ACTD, "import");
-        members = start(actd);
+        members = Members.start(servers, actd).members();
         for (var member : members) assertEquals(before, Contents.of(member));
-        Members.put(members.getLast(), "written", "by actd");
+        members.getLast().put("written", "by actd");
         Members.awaitEqualHashes(members);
         var meanwhile = Contents.of(members.getFirst());
         members.forEach(ServerProcess::terminate);
 
-        members = start(migrate(actd, ServerUnderTest.ETCD, "export"));
+        members = Members.start(servers, migrate(actd, ServerUnderTest.ETCD, "export"))
+                .members();
         for (var member : members) assertEquals(meanwhile, Contents.of(member));
-        Members.put(members.getLast(), "written", "by etcd");
+        members.getLast().put("written", "by etcd");
         Members.awaitEqualHashes(members);
     }
 
@@ -203,7 +195,7 @@ class MigrationIT {
         // Only one member starts from the snapshot. Its peers get all data from it.
         var actd = servers.configureCluster(ServerUnderTest.ACTD, 3);
         actdutl(restore(snapshot(first), actd.get(1)).toArray());
-        var members = start(actd);
+        var members = Members.start(servers, actd).members();
         Members.awaitEqualHashes(members);
         for (var member : members) assertEquals(before, Contents.of(member));
 

@@ -2,7 +2,7 @@ package io.actd.multijvm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.multijvm.server.Members;
+import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
@@ -11,7 +11,6 @@ import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two members with host names in their peer URLs. A hosts file replaces DNS. */
-@Tag("soak")
+@Tag("fault")
 class PeerNamesIT {
     @RegisterExtension
     final Servers servers = new Servers();
@@ -33,18 +32,18 @@ class PeerNamesIT {
         Files.writeString(hosts, "127.0.0.1 localhost\n");
         var first = launch("etcd_1", "127.0.0.11");
         var second = launch("etcd_2", "127.0.0.12");
-        first.log().await("UnknownHostException", Duration.ofMinutes(2));
+        first.log().await("UnknownHostException", Await.TIMEOUT);
         resolve("127.0.0.11", "127.0.0.12");
         first.awaitReady();
         second.awaitReady();
-        Members.put(first, "k", "before");
+        first.put("k", "before");
 
         // The returning member has a wrong address for the other, so it serves only once the other has dialed its new
         // address.
         second.kill9();
         resolve("127.0.0.99", "127.0.0.22");
         var returned = launch("etcd_2", "127.0.0.22").awaitReady();
-        assertEquals("before", Members.get(returned, "k"));
+        assertEquals("before", returned.get("k"));
     }
 
     private void resolve(String first, String second) throws IOException {

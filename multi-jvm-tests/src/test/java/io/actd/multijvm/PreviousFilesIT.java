@@ -22,7 +22,6 @@ import io.actd.testkit.ExternalMember;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** This build opens the files that the server and the tools of the previous release have written. */
 @Tag("slow")
 class PreviousFilesIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String ACTDCTL = "../bin/actdctl";
 
     @RegisterExtension
@@ -54,8 +52,8 @@ class PreviousFilesIT {
         snapshot = SERVERS.newDirectory().resolve("snapshot.db");
         backup = SERVERS.newDirectory().resolve("backup");
         requestId = System.currentTimeMillis() + "-once";
-        try (var client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
-            member.log().await("set initial cluster version", TIMEOUT);
+        try (var client = member.connect()) {
+            member.log().await("set initial cluster version", Await.TIMEOUT);
             firstRevision = putOnce(client);
             var quota =
                     Quota.newBuilder().setPrefix(EtcdClient.bytes("limited/")).setMaxKeys(1);
@@ -96,8 +94,8 @@ class PreviousFilesIT {
 
     private static void assertHasEverything(ServerConfig config) {
         try (var member = SERVERS.launch(config).awaitReady();
-                var client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
-            member.log().await("updated cluster version", TIMEOUT);
+                var client = member.connect()) {
+            member.log().await("updated cluster version", Await.TIMEOUT);
             assertEquals(firstRevision, putOnce(client));
             assertEquals(keyValues, client.all(0).getKvsList());
             assertEquals(
@@ -120,7 +118,7 @@ class PreviousFilesIT {
     }
 
     private static void awaitSaved(long revision) {
-        Await.pollSlowly("the backup has revision " + revision, TIMEOUT, () -> BackupIT.saved(backup)
+        Await.pollSlowly("the backup has revision " + revision, () -> BackupIT.saved(backup)
                 .filter(saved -> saved >= revision));
     }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.Futures;
+import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.ServerConfig;
@@ -17,7 +18,6 @@ import io.actd.multijvm.server.Servers;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.testkit.ExternalMember;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,39 +34,36 @@ class ProcessIT {
     @RegisterExtension
     final Servers servers = new Servers();
 
-    // spec OP-31; prints the time and sets no limit
-    @Test
-    void start_becomesReady() {
-        long begin = System.nanoTime();
-        ServerProcess server = servers.start();
-        long first = System.nanoTime() - begin;
-        server.terminate();
-        begin = System.nanoTime();
-        server.restart();
-        System.out.printf(
-                "exec to ready: %d ms with a new directory, %d ms with an old one%n",
-                first / 1_000_000, (System.nanoTime() - begin) / 1_000_000);
-    }
-
     // spec OP-30, OP-31, OP-89, MD-7: scripts wait for this line; from then on the member accepts connections
     @Tag("soak")
     @Test
     void readyLine_meansThatClientsAreServed() {
         Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd 3.4 has no such line");
         ServerProcess server = servers.launch(servers.configure(ServerUnderTest.underTest()));
-        server.log().await("ready to serve client requests", Duration.ofSeconds(60));
-        server.log().await("published local member to cluster through raft", Duration.ofSeconds(60));
-        put(server, "k", "v");
+        server.log().await("ready to serve client requests", Await.TIMEOUT);
+        server.log().await("published local member to cluster through raft", Await.TIMEOUT);
+        server.put("k", "v");
+    }
+
+    @Test
+    void disabledConsole_isNeitherServedNorLogged() {
+        Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no console");
+        ServerProcess server = servers.start("--enable-console=false");
+
+        var page = ExternalCommand.run(List.of("curl", "-sS", server.config().clientUrl() + "/ui/"), Map.of(), "");
+
+        assertTrue(page.out().contains("404 page not found"), page.all());
+        assertTrue(server.log().find(line -> line.contains("/ui/")).isEmpty());
     }
 
     // spec OP-62
     @Test
     void sigterm_exitsCleanlyAndKeepsData() {
         ServerProcess server = servers.start();
-        put(server, "k", "v");
+        server.put("k", "v");
         assertEquals(ServerUnderTest.underTest().terminatedStatus(), server.terminate());
         server.restart();
-        assertEquals("v", get(server, "k"));
+        assertEquals("v", server.get("k"));
     }
 
     // etcd#2277, spec OP-121: etcd's unit does not count the status 143 as a clean stop
@@ -74,7 +71,7 @@ class ProcessIT {
     void sigtermBeforeTheMemberIsReady_exitsCleanly() {
         var waiting = servers.launch(
                 servers.configureCluster(ServerUnderTest.underTest(), 2).getFirst());
-        waiting.log().await("Running: ", Duration.ofSeconds(60));
+        waiting.log().await("Running: ", Await.TIMEOUT);
         assertEquals(ServerUnderTest.underTest().terminatedStatus(), waiting.terminate());
     }
 
@@ -96,11 +93,11 @@ class ProcessIT {
                 """;
         try (var systemd =
                 new ExternalMember(List.of("python3", "-c", script, socket), Map.of(), directory.resolve("log"))) {
-            systemd.log().await("listening", Duration.ofSeconds(60));
+            systemd.log().await("listening", Await.TIMEOUT);
             var server = servers.launch(
                     servers.configure(ServerUnderTest.underTest()).withEnvironment(Map.of("NOTIFY_SOCKET", socket)));
-            assertEquals("READY=1 from " + server.pid(), systemd.log().await("READY", Duration.ofSeconds(90)));
-            put(server, "k", "v");
+            assertEquals("READY=1 from " + server.pid(), systemd.log().await("READY", Await.TIMEOUT));
+            server.put("k", "v");
         }
     }
 
@@ -117,7 +114,7 @@ class ProcessIT {
     @Test
     void sigtermWithOpenWatch_exits() {
         ServerProcess server = servers.start();
-        try (EtcdClient client = EtcdClient.connect(server.endpoint());
+        try (EtcdClient client = server.connect();
                 var watch = client.watch()) {
             watch.createForAll(0);
             watch.stream().await(0);
@@ -131,7 +128,7 @@ class ProcessIT {
     @Tag("soak")
     void log_isJsonFromTheFirstLineToTheLast() throws Exception {
         ServerProcess server = servers.start();
-        put(server, "k", "v");
+        server.put("k", "v");
         server.terminate();
         server.restart();
         server.terminate();
@@ -186,7 +183,7 @@ class ProcessIT {
     void dataDirInUse_failsToStartWithoutHarmingOwner() {
         Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd waits for the lock for ever");
         ServerProcess owner = servers.start();
-        put(owner, "k", "v");
+        owner.put("k", "v");
         ServerConfig config = ServerConfig.onFreePorts(
                 ServerUnderTest.underTest(), owner.config().dataDir());
         ServerProcess intruder = servers.launch(config);
@@ -195,10 +192,10 @@ class ProcessIT {
         assertTrue(
                 intruder.log().tail(20).contains(owner.config().dataDir().toString()),
                 intruder.log().tail(20));
-        put(owner, "k", "w");
+        owner.put("k", "w");
         owner.kill9();
         owner.restart();
-        assertEquals("w", get(owner, "k"));
+        assertEquals("w", owner.get("k"));
     }
 
     @Test
@@ -212,7 +209,7 @@ class ProcessIT {
         assertTrue(
                 intruder.log().find(line -> line.contains("in use")).isPresent(),
                 intruder.log().tail(20));
-        put(owner, "k", "v");
+        owner.put("k", "v");
     }
 
     // R5 and the bounded-answer rule: a paused process responds correctly once it is resumed
@@ -220,33 +217,21 @@ class ProcessIT {
     @Test
     void pausedProcess_servesAfterResume() {
         ServerProcess server = servers.start();
-        put(server, "k", "v");
+        server.put("k", "v");
         server.pause();
-        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
+        try (EtcdClient client = server.connect()) {
             var late = client.send(
                     KVGrpc.getRangeMethod(),
                     RangeRequest.newBuilder().setKey(EtcdClient.bytes("k")).build());
             server.resume();
             assertEquals(1, Futures.getUnchecked(late).getCount());
         }
-        put(server, "k", "w");
+        server.put("k", "w");
     }
 
     private static ExternalCommand.Result run(String... flags) {
         List<String> args = new ArrayList<>(ServerUnderTest.underTest().command());
         args.addAll(List.of(flags));
         return ExternalCommand.run(args, Map.of(), "");
-    }
-
-    private static void put(ServerProcess server, String key, String value) {
-        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
-            client.put(key, value);
-        }
-    }
-
-    private static String get(ServerProcess server, String key) {
-        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
-            return client.get(key).getKvs(0).getValue().toStringUtf8();
-        }
     }
 }

@@ -14,7 +14,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -23,8 +22,6 @@ import java.util.regex.Pattern;
  * prints:} comment. A command that runs "until Ctrl-C" is started in the background, and must become ready to serve clients.
  */
 final class ReadmeShell implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
-
     private final Path readme;
     private final Path directory;
     private final Process shell;
@@ -87,7 +84,7 @@ final class ReadmeShell implements AutoCloseable {
     void start(String command) throws IOException {
         String log = "server-" + ++servers + ".log";
         run(command + " >" + log + " 2>&1 &");
-        LogLines.of(directory.resolve(log)).await("ready to serve client requests", TIMEOUT);
+        LogLines.of(directory.resolve(log)).await("ready to serve client requests", Await.TIMEOUT);
     }
 
     /** Returns the output of a command that must exit with status 0. */
@@ -106,7 +103,7 @@ final class ReadmeShell implements AutoCloseable {
     @Override
     public void close() {
         shell.descendants().toList().forEach(ProcessHandle::destroyForcibly);
-        Await.until("all members have exited", TIMEOUT, ReadmeShell::portsAreFree);
+        Await.until("all members have exited", ReadmeShell::portsAreFree);
         shell.destroyForcibly().onExit().join();
     }
 

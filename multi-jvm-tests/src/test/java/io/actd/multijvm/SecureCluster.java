@@ -1,5 +1,6 @@
 package io.actd.multijvm;
 
+import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
@@ -44,7 +45,7 @@ public final class SecureCluster {
                 "--" + prefix + "client-cert-auth");
     }
 
-    public List<ServerProcess> start(String... more) {
+    public Members<ServerProcess> start(String... more) {
         var configs = new ArrayList<ServerConfig>();
         var urls = new ArrayList<String>();
         for (int i = 1; i <= 3; i++) {
@@ -53,7 +54,7 @@ public final class SecureCluster {
             urls.add("m" + i + "=" + url(config.peerPort()));
             securePorts.add(Ports.free(1)[0]);
         }
-        var members = new ArrayList<ServerProcess>();
+        var members = new ArrayList<ServerConfig>();
         for (int i = 0; i < configs.size(); i++) {
             var config = configs.get(i);
             var flags = new ArrayList<>(files("peer-"));
@@ -62,10 +63,9 @@ public final class SecureCluster {
             flags.add("--listen-peer-urls=" + url(config.peerPort()));
             flags.add("--initial-advertise-peer-urls=" + url(config.peerPort()));
             flags.add("--listen-client-urls=http://" + config.endpoint() + "," + url(securePorts.get(i)));
-            members.add(servers.launch(config.in(String.join(",", urls), "m" + (i + 1), flags.toArray(String[]::new))));
+            members.add(config.in(String.join(",", urls), "m" + (i + 1), flags.toArray(String[]::new)));
         }
-        members.forEach(ServerProcess::awaitReady);
-        return members;
+        return Members.start(servers, members);
     }
 
     /** The URLs of the members for clients with certificates. */

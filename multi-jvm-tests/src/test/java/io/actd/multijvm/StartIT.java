@@ -16,10 +16,8 @@ import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.testkit.Ports;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 class StartIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String HEALTHY = "{\"health\":\"true\",\"reason\":\"\"}200";
 
     @RegisterExtension
@@ -65,38 +62,37 @@ class StartIT {
         ServerProcess waiting = servers.launch(first.in(cluster, "m1", "--listen-metrics-urls", url));
         var why =
                 "{\"health\":\"false\",\"reason\":\"waiting for other members: bootstrapping needs all initial members: m2=";
-        Await.until(
-                "says for whom it waits", TIMEOUT, () -> status(url + "/health").startsWith(why));
+        Await.until("says for whom it waits", () -> status(url + "/health").startsWith(why));
         var initialMembers =
                 List.of(waiting, servers.launch(second.in(cluster, "m2")), servers.launch(third.in(cluster, "m3")));
         initialMembers.forEach(ServerProcess::awaitReady);
         initialMembers.forEach(ServerProcess::kill9);
         ServerProcess alone = servers.launch(
                 first.in(cluster, "m1", "--listen-metrics-urls", url, "--listen-management-urls", management));
-        Await.until("metrics", TIMEOUT, () -> fetch(url + "/metrics").out().contains("\netcd_server_has_leader 0\n"));
-        Await.until("management", TIMEOUT, () -> status(management + "/alive").equals("OK200"));
+        Await.until("metrics", () -> fetch(url + "/metrics").out().contains("\netcd_server_has_leader 0\n"));
+        Await.until("management", () -> status(management + "/alive").equals("OK200"));
         assertTrue(status(management + "/ready").endsWith("500"));
 
         var unhealthy = "{\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}";
-        Await.until("says why", TIMEOUT, () -> status(url + "/health").startsWith(unhealthy));
+        Await.until("says why", () -> status(url + "/health").startsWith(unhealthy));
         assertEquals("ok\n200", status(url + "/livez"));
         assertTrue(status(url + "/version").endsWith("404"));
-        assertFalse(isOpen(first.clientPort()));
+        assertFalse(Ports.isOpen(first.clientPort()));
 
         ServerProcess joined = servers.launch(second.in(cluster, "m2"));
         alone.awaitReady();
         joined.awaitReady();
-        Await.until("ready", TIMEOUT, () -> status(url + "/readyz").equals("ok\n200"));
-        Await.until("ready", TIMEOUT, () -> status(management + "/ready").equals("OK200"));
+        Await.until("ready", () -> status(url + "/readyz").equals("ok\n200"));
+        Await.until("ready", () -> status(management + "/ready").equals("OK200"));
         var self = "\"selfNode\":\"pekko://actd@127.0.0.1:" + first.peerPort() + "\"";
-        Await.until("Pekko Cluster", TIMEOUT, () -> fetch(management + "/cluster/members")
-                .out()
-                .contains(self));
-        Await.until("healthy", TIMEOUT, () -> status(url + "/health").equals(HEALTHY));
+        Await.until(
+                "Pekko Cluster",
+                () -> fetch(management + "/cluster/members").out().contains(self));
+        Await.until("healthy", () -> status(url + "/health").equals(HEALTHY));
 
         // After losing its majority again the member is alive, but not ready (spec OP-73, OP-74).
         joined.kill9();
-        Await.until("no leader", TIMEOUT, () -> status(url + "/health").endsWith("503"));
+        Await.until("no leader", () -> status(url + "/health").endsWith("503"));
         assertEquals("ok\n200", status(url + "/livez"));
         assertEquals("OK200", status(management + "/alive"));
         assertTrue(status(management + "/ready").endsWith("500"));
@@ -107,8 +103,8 @@ class StartIT {
         assertEquals("ok\n200", status(url + "/readyz/serializable_read"));
 
         ServerProcess again = servers.launch(second.in(cluster, "m2")); // another process on the same directory
-        Await.until("ready again", TIMEOUT, () -> status(url + "/readyz").equals("ok\n200"));
-        Await.until("healthy", TIMEOUT, () -> status(url + "/health").equals(HEALTHY));
+        Await.until("ready again", () -> status(url + "/readyz").equals("ok\n200"));
+        Await.until("healthy", () -> status(url + "/health").equals(HEALTHY));
         Members.awaitEqualHashes(List.of(alone, again));
     }
 
@@ -164,9 +160,9 @@ class StartIT {
     void addedVoter_joinsMemberThatLacksQuorum() {
         ServerProcess first = servers.start();
         ServerConfig added = servers.configure(ServerUnderTest.underTest());
-        var cluster = first.config().name() + "=" + first.config().peerUrl() + ",second=" + added.peerUrl();
-        Members.put(first, "k", "v");
-        try (EtcdClient client = EtcdClient.connect(first.endpoint())) {
+        var cluster = first.name() + "=" + first.config().peerUrl() + ",second=" + added.peerUrl();
+        first.put("k", "v");
+        try (EtcdClient client = first.connect()) {
             client.call(
                     ClusterGrpc.getMemberAddMethod(),
                     MemberAddRequest.newBuilder().addPeerURLs(added.peerUrl()).build());
@@ -176,7 +172,7 @@ class StartIT {
         ServerProcess second = servers.launch(added.in(cluster, "second", "--initial-cluster-state", "existing"));
         first.awaitReady();
         second.awaitReady();
-        assertEquals("v", Members.get(second, "k"));
+        assertEquals("v", second.get("k"));
         Members.awaitEqualHashes(List.of(first, second));
     }
 
@@ -205,9 +201,9 @@ class StartIT {
                             "--listen-peer-urls=" + listen.get(i),
                             "--initial-advertise-peer-urls=" + advertised.get(i))));
         }
-        for (var config : configs) Await.until("ready", TIMEOUT, () -> isOpen(config.clientPort()));
-        Members.put(members.get(0), "k", "v");
-        for (var member : members) assertEquals("v", Members.get(member, "k"));
+        for (var config : configs) Await.until("ready", () -> Ports.isOpen(config.clientPort()));
+        members.get(0).put("k", "v");
+        for (var member : members) assertEquals("v", member.get("k"));
         Members.awaitEqualHashes(members);
     }
 
@@ -232,7 +228,7 @@ class StartIT {
     @Test
     void existingDataDir_ignoresInitialClusterFlags() {
         ServerProcess first = servers.start();
-        Members.put(first, "k", "v");
+        first.put("k", "v");
         assertEquals(ServerUnderTest.underTest().terminatedStatus(), first.terminate());
         var elsewhere = servers.configure(ServerUnderTest.underTest());
         ServerProcess again = servers.launch(first.config()
@@ -241,8 +237,8 @@ class StartIT {
                         "a",
                         "--initial-cluster-token=another"));
         again.awaitReady();
-        assertEquals("v", Members.get(again, "k"));
-        assertEquals(Members.id(again), Members.awaitStatus(again).getLeader());
+        assertEquals("v", again.get("k"));
+        assertEquals(again.id(), again.awaitStatus().getLeader());
     }
 
     // spec OP-33: a name belongs to one member, so two processes with the same name cannot bootstrap a cluster
@@ -255,7 +251,7 @@ class StartIT {
         for (var config : List.of(one, two)) {
             ServerProcess rejected = servers.launch(config.in(cluster, "m"));
             assertEquals(1, rejected.awaitExit());
-            rejected.log().await("missing from --initial-advertise-peer-urls", TIMEOUT);
+            rejected.log().await("missing from --initial-advertise-peer-urls", Await.TIMEOUT);
             assertFalse(Files.exists(config.walDir()));
         }
     }
@@ -264,23 +260,15 @@ class StartIT {
     @Tag("soak")
     @Test
     void allMembersStoppedTogether_restartWithData() {
-        Members cluster = Members.start(servers, 3);
-        Members.put(cluster.member(0), "k", "v");
+        Members<ServerProcess> cluster = Members.start(servers, 3);
+        cluster.member(0).put("k", "v");
         for (var member : cluster.members()) member.signal("TERM");
         for (var member : cluster.members())
             assertEquals(ServerUnderTest.underTest().terminatedStatus(), member.awaitExit());
         for (var member : cluster.members()) member.relaunch();
         for (var member : cluster.members()) member.awaitReady();
-        assertEquals("v", Members.get(cluster.member(2), "k"));
+        assertEquals("v", cluster.member(2).get("k"));
         cluster.awaitEqualHashes();
-    }
-
-    private static boolean isOpen(int port) {
-        try (Socket socket = new Socket("127.0.0.1", port)) {
-            return socket.isConnected();
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     private static ExternalCommand.Result fetch(String url) {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ExternalCommand;
-import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.testkit.Etcd;
@@ -29,8 +28,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** TLS between members and with real clients (spec OP-110 to OP-117). */
 @Tag("slow")
 class TlsIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @RegisterExtension
     final Servers servers = new Servers();
 
@@ -50,15 +47,15 @@ class TlsIT {
 
     @Test
     void clusterWithTls_servesJetcdAcrossCertificateRotation() throws Exception {
-        var members = cluster.start();
+        var members = cluster.start().members();
         put(cluster.endpoints(), "a", "1");
-        for (var member : members) member.log().await("established TCP streaming connection", TIMEOUT);
+        for (var member : members) member.log().await("established TCP streaming connection", Await.TIMEOUT);
         cluster.ca().issue("member", "renewed", "127.0.0.1");
         var restarted = members.get(2);
         restarted.kill9();
         // Not to the killed member: the error of a request on its broken connection depends on timing.
         put(cluster.endpoints().subList(0, 2), "a", "2");
-        assertEquals("2", Members.get(restarted.restart(), "a"));
+        assertEquals("2", restarted.restart().get("a"));
     }
 
     /** Puts with jetcd over TLS, as soon as the cluster has a leader. */
@@ -66,11 +63,11 @@ class TlsIT {
         try (var client = cluster.jetcd("alice")
                 .endpoints(endpoints.toArray(String[]::new))
                 .build()) {
-            Await.retry(key + " is put", TIMEOUT, () -> {
+            Await.retry(key + " is put", () -> {
                 try {
                     return client.getKVClient()
                             .put(bytes(key), bytes(value))
-                            .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                            .orTimeout(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                             .join();
                 } catch (CompletionException e) {
                     throw Status.fromThrowable(e).asRuntimeException();

@@ -3,13 +3,11 @@ package io.actd.multijvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.Servers;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MemberRemoveRequest;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -21,9 +19,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Bitnami's libetcd.sh ({@code is_node_still_a_member}) starts a member on its old data and stops it at the first of a few log
  * messages. It keeps the data only if that message is about an established connection.
  */
-@Tag("slow")
+@Tag("fault")
 class TrialStartIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String ESTABLISHED = "established TCP streaming connection with remote peer";
     private static final String REMOVED = "the member has been permanently removed from the cluster";
     private static final String OTHER_CLUSTER = "\"error\":\"cluster ID mismatch\"";
@@ -39,23 +36,23 @@ class TrialStartIT {
         var first = cluster.member(0);
         var second = cluster.member(1);
         var third = cluster.member(2);
-        long id = Members.id(third);
+        long id = third.id();
         third.kill9();
         assertEquals(ESTABLISHED, trialStart(third));
 
-        Members.put(first, "k", "v");
-        try (var client = EtcdClient.connect(first.endpoint(), TIMEOUT)) {
+        first.put("k", "v");
+        try (var client = first.connect()) {
             client.call(
                     ClusterGrpc.getMemberRemoveMethod(),
                     MemberRemoveRequest.newBuilder().setID(id).build());
         }
-        Members.get(second, "k"); // waits until it has applied the removal
+        second.get("k"); // waits until it has applied the removal
         assertEquals(REMOVED, trialStart(third));
         assertEquals(Optional.empty(), first.log().find(line -> line.contains(REMOVED)));
 
         first.kill9();
         second.kill9();
-        var name = first.config().name();
+        var name = first.name();
         servers.launch(first.config()
                         .with(
                                 servers.newDirectory().resolve("data"),
@@ -68,7 +65,7 @@ class TrialStartIT {
 
     private static String trialStart(ServerProcess member) {
         member.relaunch();
-        Await.until("a verdict is logged", TIMEOUT, () -> verdict(member).isPresent());
+        Await.until("a verdict is logged", () -> verdict(member).isPresent());
         member.kill9();
         return verdict(member).orElseThrow();
     }

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * tail, or fails to start and names the corrupt offset (track record D12, D15; spec FM-33…FM-35). The WAL's unit tests
  * try every offset.
  */
-@Tag("soak")
+@Tag("fault")
 class WalCorruptionIT {
     private static final int PUTS = 40;
     private static final int TRUNCATIONS = FaultCluster.times(6);
@@ -56,7 +56,7 @@ class WalCorruptionIT {
                 ServerUnderTest.underTest() == ServerUnderTest.ACTD,
                 "etcd 3.4 hangs when its log is shorter than its store");
         ServerProcess server = SERVERS.start();
-        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
+        try (EtcdClient client = server.connect()) {
             for (int i = 0; i < PUTS; i++) {
                 client.put("k%03d".formatted(i), VALUE_PREFIX + i);
             }
@@ -126,7 +126,7 @@ class WalCorruptionIT {
 
     /** Checks that a new write survives a restart and that no lost write comes back. */
     private static void assertWritable(ServerProcess server, int puts) {
-        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
+        try (EtcdClient client = server.connect()) {
             long before = client.all(0).getHeader().getRevision();
             assertEquals(
                     before + 1, client.put("new", "after damage").getHeader().getRevision());
@@ -138,7 +138,7 @@ class WalCorruptionIT {
 
     /** Checks that the remaining puts are the first ones, with their original values; returns their number. */
     private static int checkPrefix(ServerProcess server, int others) {
-        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
+        try (EtcdClient client = server.connect()) {
             Map<String, String> keyValues = new TreeMap<>();
             for (KeyValue keyValue : client.all(0).getKvsList()) {
                 keyValues.put(

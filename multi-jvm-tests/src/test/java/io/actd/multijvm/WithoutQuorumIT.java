@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
@@ -20,7 +21,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,9 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A member that restarts without a quorum serves the status, and stays unusable for etcd's clients (spec MD-7, ADR 21). */
-@Tag("slow")
+@Tag("fault")
 class WithoutQuorumIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String ACTDCTL = "../bin/actdctl";
 
     @RegisterExtension
@@ -48,7 +47,7 @@ class WithoutQuorumIT {
         members.forEach(ServerProcess::kill9);
         var alone = members.getFirst();
         alone.relaunch();
-        alone.log().await("the client ports serve only", TIMEOUT);
+        alone.log().await("the client ports serve only", Await.TIMEOUT);
         return alone;
     }
 
@@ -83,7 +82,7 @@ class WithoutQuorumIT {
                     .retryMaxAttempts(0)
                     .build()) {
                 for (int i = 0; i < 20; i++)
-                    jetcd.getKVClient().put(key, key).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                    jetcd.getKVClient().put(key, key).get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
         }
         try (var http =
@@ -108,7 +107,7 @@ class WithoutQuorumIT {
         var cluster = new SecureCluster(servers, directory);
         cluster.ca().issue("root", "root");
         cluster.ca().issue("nobody", "");
-        var members = cluster.start("--bcrypt-cost=4");
+        var members = cluster.start("--bcrypt-cost=4").members();
         var plain = members.getFirst().endpoint();
         for (var command : List.of("user add root:pw", "role add root", "user grant-role root root", "auth enable"))
             assertEquals("", run(ACTDCTL, plain, command).err());

@@ -74,9 +74,19 @@ class S3BackupTest {
         for (var resource : resources) resource.close();
     }
 
+    @Test
+    void backupContinuedOnANewMachine_restoreEqualsTheSource() throws Exception {
+        continueOnANewMachineAndRestore(Kind.MINIO);
+    }
+
+    @Tag("soak")
     @ParameterizedTest
-    @EnumSource
-    void backupContinuedOnANewMachine_restoreEqualsTheSource(Kind kind) throws Exception {
+    @EnumSource(names = {"SEAWEEDFS", "RCLONE"})
+    void backupContinuedInAnotherServer_restoreEqualsTheSource(Kind kind) throws Exception {
+        continueOnANewMachineAndRestore(kind);
+    }
+
+    private void continueOnANewMachineAndRestore(Kind kind) throws Exception {
         start(kind);
         put();
         var first = new Run("first");
@@ -179,6 +189,7 @@ class S3BackupTest {
     }
 
     @Test
+    @Tag("soak")
     void secondWriter_takesOverUnlessItHasAnotherCluster() throws Exception {
         start(Kind.RCLONE); // ignores If-None-Match
         var first = new Run("first");

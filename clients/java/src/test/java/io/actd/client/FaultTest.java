@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.client.Session.State;
 import io.actd.protocol.RequestId;
+import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TcpProxy;
 import java.net.InetAddress;
@@ -14,6 +15,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -145,12 +147,24 @@ class FaultTest extends ServerTest {
     void serverComesBack_clientReconnects() throws Exception {
         try (var proxy = new TcpProxy(server.url());
                 var client = Store.connect(Settings.of(proxy.url()).withTimeout(Duration.ofSeconds(3)))) {
-            client.put("e", "1");
+            store.put("e", "1");
+            awaitValue(client, "e");
             proxy.rejectConnections();
             assertThrows(StoreException.class, () -> client.get("e"));
             proxy.acceptConnections();
-            assertEquals(1, client.get("e").orElseThrow().asLong());
+            assertEquals(1, awaitValue(client, "e"));
         }
+    }
+
+    /** Repeats the read, because a slow machine may exceed the client's short timeout. */
+    private static long awaitValue(Store client, String key) {
+        return Polling.await("a read succeeds", Duration.ofMinutes(1), () -> {
+            try {
+                return client.get(key).map(keyValue -> keyValue.asLong());
+            } catch (StoreUnavailableException e) {
+                return Optional.empty();
+            }
+        });
     }
 
     @Test

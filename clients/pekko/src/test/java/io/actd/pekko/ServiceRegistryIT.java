@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Every writer of the service registry against every reader, all with their default prefixes. DNS is read by Pekko's
- * {@code pekko-dns}. {@code ConsoleServicesIT} shows the same {@link InstanceValues} to the console.
+ * {@code pekko-dns}. {@code ConsoleIT} shows the same {@link InstanceValues} to the console.
  */
 @Tag("slow")
 class ServiceRegistryIT {

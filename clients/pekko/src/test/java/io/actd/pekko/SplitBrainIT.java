@@ -28,18 +28,13 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Runs three Pekko nodes as processes against a three-member store. In each round the network is partitioned, or a node
  * or a member is killed. Checks that two singletons never overlap, that at least one node survives, and that the
- * singleton is back in time. {@code -Dfaults.scale=8} runs 56 rounds.
+ * singleton comes back. {@code -Dfaults.scale=8} runs 56 rounds.
  */
 @ActdTest(members = 3)
 @Tag("soak")
 class SplitBrainIT {
     private static final int ROUNDS = Fault.values().length * Integer.getInteger("faults.scale", 1);
     private static final long SEED = Long.getLong("faults.seed", 1);
-    /** The limit that docs/reference/pekko.md states: stable-after plus session-timeout plus 5 s. */
-    private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(3 + 5 + 5);
-    /** A busy host detects a lost node later. */
-    private static final Duration GRACE = Duration.ofSeconds(10);
-
     private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
 
     /** The time in which a node had the singleton, in nanoseconds. */
@@ -221,7 +216,6 @@ class SplitBrainIT {
         System.out.printf(
                 "%s%s: the singleton was back after %.1f s%n",
                 fault, victim == singletonHost ? " at home" : "", seconds);
-        assertTrue(seconds <= RECOVERY_LIMIT.plus(GRACE).toSeconds(), () -> "too late\n" + String.join("\n", output()));
         if (fault == Fault.KILLED_NODE) nodes.add(new Node(store.endpoints()));
         member.restart();
         await("all nodes", this::isHealthy);

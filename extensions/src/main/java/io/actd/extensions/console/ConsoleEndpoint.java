@@ -73,7 +73,7 @@ final class ConsoleEndpoint implements HttpHandler {
     private static final String WEBJARS = "/META-INF/resources/webjars/";
     private static final String CODEMIRROR = WEBJARS + "codemirror/5.65.19/";
     /** The versions are those in the POM. */
-    private static final Map<String, String> LIBRARIES = Map.ofEntries(
+    static final Map<String, String> LIBRARIES = Map.ofEntries(
             Map.entry("lib/preact.js", "/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js"),
             Map.entry("lib/codemirror.js", CODEMIRROR + "lib/codemirror.js"),
             Map.entry("lib/codemirror.css", CODEMIRROR + "lib/codemirror.css"),

@@ -23,7 +23,6 @@ import io.actd.testkit.check.KeyRange;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -44,7 +43,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BadInputIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long MAX_GROWTH_BYTES = 768L << 20;
     private static final String PUT = "/etcdserverpb.KV/Put";
     private static final String PARTIAL_REQUESTS = "actd_memory_held_bytes{holder=\"requests\"}";
@@ -67,7 +65,7 @@ class BadInputIT {
 
     @AfterEach
     void assertNormalClientIsServed() {
-        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
+        try (EtcdClient client = server.connect()) {
             long revision = client.put("polite", "please").getHeader().getRevision();
             assertEquals(revision, client.get("polite").getKvs(0).getModRevision());
         }
@@ -123,7 +121,7 @@ class BadInputIT {
     // spec K-4, RG-4, C-1
     @Test
     void emptyKeysAndNegativeNumbers_areRejectedOrHarmless() {
-        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
+        try (EtcdClient client = server.connect()) {
             assertEquals(
                     "INVALID_ARGUMENT: etcdserver: key is not provided",
                     assertThrows(StatusRuntimeException.class, () -> client.put("", "v"))
@@ -178,7 +176,7 @@ class BadInputIT {
             client.sendPreface().call(1, PUT, "text/plain").frame(RawHttp2.DATA, RawHttp2.END_STREAM, 1, put);
             assertTrue(client.read().length() > 0, "no response");
         }
-        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
+        try (EtcdClient client = server.connect()) {
             assertEquals(0, client.get("k-of-wrong-type").getCount());
         }
     }
@@ -210,7 +208,7 @@ class BadInputIT {
         Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no memory budgets");
         int calls = 200;
         int sentBytes = 10_000;
-        Await.until("earlier requests are released", TIMEOUT, () -> metric(PARTIAL_REQUESTS) == 0);
+        Await.until("earlier requests are released", () -> metric(PARTIAL_REQUESTS) == 0);
         double descriptors = metric("process_open_fds");
         double connectionBytes = metric(CONNECTIONS);
         List<RawHttp2> clients = new ArrayList<>();
@@ -221,24 +219,23 @@ class BadInputIT {
                         .call(1, i % 2 == 0 ? PUT : "/etcdserverpb.Watch/Watch", "application/grpc")
                         .frame(RawHttp2.DATA, 0, 1, RawHttp2.grpcFrame(0, sentBytes + 1, new byte[sentBytes])));
             }
-            Await.until("the requests are held", TIMEOUT, () -> metric(PARTIAL_REQUESTS) >= calls * sentBytes);
+            Await.until("the requests are held", () -> metric(PARTIAL_REQUESTS) >= calls * sentBytes);
         } finally {
             clients.forEach(RawHttp2::reset);
         }
 
-        Await.until("the requests are released", TIMEOUT, () -> metric(PARTIAL_REQUESTS) == 0);
-        Await.until("the connections are released", TIMEOUT, () -> metric(CONNECTIONS) <= connectionBytes);
-        Await.until(
-                "the watch streams are closed", TIMEOUT, () -> metric("etcd_debugging_mvcc_watch_stream_total") == 0);
+        Await.until("the requests are released", () -> metric(PARTIAL_REQUESTS) == 0);
+        Await.until("the connections are released", () -> metric(CONNECTIONS) <= connectionBytes);
+        Await.until("the watch streams are closed", () -> metric("etcd_debugging_mvcc_watch_stream_total") == 0);
         // The member may have opened a few files meanwhile.
-        Await.until("the sockets are closed", TIMEOUT, () -> metric("process_open_fds") < descriptors + 10);
+        Await.until("the sockets are closed", () -> metric("process_open_fds") < descriptors + 10);
     }
 
     // CVE-2023-44487: requests that are cancelled at once
     @Test
     void burstOfCancelledCalls_leavesThisAndOtherConnectionsUsable() {
         try (RawHttp2 abusive = RawHttp2.connect(server.endpoint());
-                EtcdClient normal = EtcdClient.connect(server.endpoint())) {
+                EtcdClient normal = server.connect()) {
             abusive.sendPreface();
             for (int stream = 1; stream < 4_000; stream += 2) {
                 abusive.call(stream, "/etcdserverpb.Watch/Watch", "application/grpc")
@@ -267,7 +264,7 @@ class BadInputIT {
     @Tag("soak")
     @Test
     void tenThousandWatches_openedAndCancelled() {
-        try (EtcdClient client = EtcdClient.connect(server.endpoint());
+        try (EtcdClient client = server.connect();
                 WatchStreamClient watch = client.watch()) {
             WatchCreateRequest create = WatchCreateRequest.newBuilder()
                     .setKey(EtcdClient.bytes("w"))
@@ -279,12 +276,12 @@ class BadInputIT {
                     watch.create(create);
                 }
                 int created = before + 100;
-                Await.until("100 created", TIMEOUT, () -> watch.stream().count() == created);
+                Await.until("100 created", () -> watch.stream().count() == created);
                 watch.stream()
                         .responses()
                         .subList(before, created)
                         .forEach(response -> watch.cancel(response.getWatchId()));
-                Await.until("100 cancelled", TIMEOUT, () -> watch.stream().count() == created + 100);
+                Await.until("100 cancelled", () -> watch.stream().count() == created + 100);
             }
             client.put("w", "nobody watches");
             for (int i = 0; i < 1_000; i++) {
@@ -303,8 +300,8 @@ class BadInputIT {
                 ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd 3.4 keeps the healthy watcher waiting");
         int values = 500;
         List<RawHttp2> nonReaders = new ArrayList<>();
-        try (EtcdClient writer = EtcdClient.connect(server.endpoint());
-                EtcdClient reader = EtcdClient.connect(server.endpoint());
+        try (EtcdClient writer = server.connect();
+                EtcdClient reader = server.connect();
                 WatchStreamClient healthy = reader.watch()) {
             healthy.createForAll(0);
             healthy.stream().await(0);
@@ -315,8 +312,7 @@ class BadInputIT {
             for (int i = 0; i < values; i++) {
                 writer.put("unread/" + i % 10, value);
             }
-            Await.until(
-                    "healthy watcher has all", TIMEOUT, () -> healthy.events(0).size() >= values);
+            Await.until("healthy watcher has all", () -> healthy.events(0).size() >= values);
             assertNormalClientIsServed();
         } finally {
             nonReaders.forEach(RawHttp2::close);
@@ -340,7 +336,7 @@ class BadInputIT {
     }
 
     private static Status.Code codeOf(String method, byte[] request) {
-        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
+        try (EtcdClient client = server.connect()) {
             client.call(BytesMethod.unary(method), request);
             return Status.Code.OK;
         } catch (StatusRuntimeException e) {
@@ -353,6 +349,6 @@ class BadInputIT {
     }
 
     private static double metric(String name) {
-        return ScrapedMetrics.await(server, TIMEOUT).value(name).orElseThrow(() -> new AssertionError("no " + name));
+        return ScrapedMetrics.await(server).value(name).orElseThrow(() -> new AssertionError("no " + name));
     }
 }

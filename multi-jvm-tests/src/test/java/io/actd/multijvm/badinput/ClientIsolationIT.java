@@ -123,7 +123,7 @@ class ClientIsolationIT {
     void malformedCall_doesNotAffectOtherStreams(MalformedCall malformed) {
         var create = WatchCreateRequest.newBuilder().setKey(EtcdClient.bytes("watched"));
         try (RawHttp2 connection = RawHttp2.connect(server.endpoint()).sendPreface();
-                EtcdClient other = EtcdClient.connect(server.endpoint())) {
+                EtcdClient other = server.connect()) {
             other.put("neighbour", "the next call is served");
             connection
                     .call(1, "/etcdserverpb.Watch/Watch", "application/grpc")

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +26,6 @@ import org.openqa.selenium.logging.LogType;
 
 /** A headless Chromium. Elements are named by CSS selectors, and every step waits until it is possible. */
 public final class Browser implements AutoCloseable {
-    /** How long a step may take. */
-    public static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("actd.browser-timeout", 90));
     /** The page may move between WebDriver's locating an element and its click. Such a click is cancelled. */
     private static final String FIND_CLICK_TARGET = """
             window.clickGuard?.abort();
@@ -59,13 +56,7 @@ public final class Browser implements AutoCloseable {
                 .usingDriverExecutable(Programs.require("chromedriver").toFile())
                 .build();
         driver = new ChromeDriver(service, options);
-        driver.manage().timeouts().scriptTimeout(TIMEOUT);
-    }
-
-    /** Skips the calling test if there is no browser. */
-    public static void requireInstalled() {
-        Programs.require("chromium");
-        Programs.require("chromedriver");
+        driver.manage().timeouts().scriptTimeout(Await.TIMEOUT);
     }
 
     /** Sets the size of the viewport in CSS pixels, which may be less than a window allows, and waits for the layout. */
@@ -105,15 +96,6 @@ public final class Browser implements AutoCloseable {
 
     public void seesNo(String selector) {
         await("there is no " + selector, () -> texts(selector).isEmpty());
-    }
-
-    /** Waits until the middle of the element is on the screen, and neither covered nor scrolled away. */
-    public void seesWithoutScrolling(String selector) {
-        var isVisible = """
-                const element = document.querySelector(arguments[0]), box = element?.getBoundingClientRect();
-                return element?.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2));
-                """;
-        await(selector + " is in view", () -> Boolean.TRUE.equals(script(isVisible, selector)));
     }
 
     /** Waits until the script returns an empty array. */
@@ -179,7 +161,7 @@ public final class Browser implements AutoCloseable {
 
     private void await(String what, BooleanSupplier step) {
         try {
-            Await.until(what, TIMEOUT, () -> {
+            Await.until(what, () -> {
                 try {
                     return step.getAsBoolean();
                 } catch (NoSuchElementException | StaleElementReferenceException | ElementNotInteractableException e) {

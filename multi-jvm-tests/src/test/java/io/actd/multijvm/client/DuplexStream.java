@@ -6,7 +6,6 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,11 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A bidirectional streaming call that reads responses as fast as it can and keeps them all in order. */
 public final class DuplexStream<Q, R> implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
     private final ClientCall<Q, R> call;
     private final List<R> responses = new ArrayList<>(); // guarded by itself
     private volatile @Nullable Status closeStatus;
+    private volatile boolean stalled;
 
     private DuplexStream(ClientCall<Q, R> call) {
         this.call = call;
@@ -40,6 +38,17 @@ public final class DuplexStream<Q, R> implements AutoCloseable {
     /** Signals that no more requests will be sent. */
     public void halfClose() {
         call.halfClose();
+    }
+
+    /** Stops reading after the next response, so that the server's buffers fill. */
+    public void stall() {
+        stalled = true;
+    }
+
+    /** Reads again after {@link #stall}. */
+    public void resume() {
+        stalled = false;
+        call.request(1);
     }
 
     /** All responses so far. */
@@ -65,7 +74,7 @@ public final class DuplexStream<Q, R> implements AutoCloseable {
 
     /** Waits for the response with this zero-based index. */
     public R await(int index) {
-        return Await.value("response " + index, TIMEOUT, () -> {
+        return Await.value("response " + index, () -> {
             synchronized (responses) {
                 if (index < responses.size()) {
                     return Optional.of(responses.get(index));
@@ -90,7 +99,7 @@ public final class DuplexStream<Q, R> implements AutoCloseable {
 
     /** Waits until the stream is closed. */
     public Status awaitClose() {
-        return Await.value("end of stream", TIMEOUT, this::closeStatus);
+        return Await.value("end of stream", this::closeStatus);
     }
 
     @Override
@@ -104,7 +113,7 @@ public final class DuplexStream<Q, R> implements AutoCloseable {
             synchronized (responses) {
                 responses.add(message);
             }
-            call.request(1);
+            if (!stalled) call.request(1);
         }
 
         @Override

@@ -37,9 +37,8 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 
-/** One connection to one server. Calls fail after ten seconds or the given time, and are not retried. */
+/** One connection to one server. Calls fail after {@link Await#TIMEOUT} or the given time, and are not retried. */
 public final class EtcdClient implements AutoCloseable {
-    private static final Duration DEADLINE = Duration.ofSeconds(10);
     private static final int MAX_RESPONSE_BYTES = 256 << 20;
 
     private final ManagedChannel channel;
@@ -52,7 +51,7 @@ public final class EtcdClient implements AutoCloseable {
 
     /** Connects to {@code host:port} without TLS, or to a URL. With https, it uses the {@link Certificates}. */
     public static EtcdClient connect(String endpoint) {
-        return connect(endpoint, DEADLINE);
+        return connect(endpoint, Await.TIMEOUT);
     }
 
     /** As {@link #connect(String)}; calls fail after the given time. */
@@ -107,11 +106,6 @@ public final class EtcdClient implements AutoCloseable {
     /** Calls without waiting. */
     public <Q, R> ListenableFuture<R> send(MethodDescriptor<Q, R> method, Q request) {
         return ClientCalls.futureUnaryCall(channel.newCall(method, options()), request);
-    }
-
-    /** Calls without blocking. If there is no connection, the call waits for one until its deadline. */
-    public <Q, R> ListenableFuture<R> sendWhenReady(MethodDescriptor<Q, R> method, Q request) {
-        return ClientCalls.futureUnaryCall(channel.newCall(method, options().withWaitForReady()), request);
     }
 
     /** Sends one request on a stream and waits for the first response. */

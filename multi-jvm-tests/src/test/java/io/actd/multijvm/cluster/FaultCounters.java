@@ -43,11 +43,7 @@ final class FaultCounters {
         seen.merge(kind, 1, Integer::sum);
     }
 
-    /** The counts since the previous call. */
-    synchronized Map<Kind, Integer> take() {
-        Map<Kind, Integer> taken = new EnumMap<>(Kind.class);
-        taken.putAll(seen);
-        seen.clear();
-        return taken;
+    synchronized Map<Kind, Integer> counts() {
+        return new EnumMap<>(seen);
     }
 }

@@ -1,13 +1,15 @@
 package io.actd.multijvm.cluster;
 
+import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ServerConfig;
+import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.ClusterStatusResponse;
+import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.extension.MembershipEvent;
-import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
+import io.actd.testkit.Ports;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -28,26 +29,17 @@ import java.util.stream.Stream;
  * <p>This class only starts processes and reads the cluster's status. It sends no administrative request.
  */
 public final class ManagedCluster {
-    private static final int VOTERS = 3;
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    static final List<String> INITIAL_MEMBERS = List.of("m1", "m2", "m3");
+
+    private static final int VOTERS = INITIAL_MEMBERS.size();
     private static final Duration POLL_INTERVAL = Duration.ofMillis(400);
 
-    private final ClusterProcesses processes;
+    private final FaultCluster cluster;
     private final SequencedMap<String, ServerConfig> unstarted = new LinkedHashMap<>();
 
-    /** Reserves the addresses of this many processes, and starts none. */
-    ManagedCluster(ClusterProcesses processes, int size) {
-        this.processes = processes;
-        var configs = IntStream.rangeClosed(1, size)
-                .mapToObj(i -> processes.configure("m" + i))
-                .toList();
-        var common = new ArrayList<>(processes.commonFlags());
-        common.addAll(MemberFlags.managed(
-                configs.stream().limit(VOTERS).map(ServerConfig::name).toList(),
-                configs.stream().map(ServerConfig::peerUrl).toList(),
-                processes.newDirectory()));
-        for (var config : configs)
-            unstarted.put(config.name(), config.in("", config.name(), common.toArray(String[]::new)));
+    ManagedCluster(FaultCluster cluster, List<ServerConfig> configs) {
+        this.cluster = cluster;
+        configs.forEach(config -> unstarted.put(config.name(), config));
     }
 
     /** Assigns these zones to {@code m1}, {@code m2}… before they start. */
@@ -65,23 +57,27 @@ public final class ManagedCluster {
     /** Starts these processes at once, and returns when they look for the cluster or have found it. */
     public ManagedCluster launch(String... names) {
         var started = Stream.of(names)
-                .map(name -> processes.start(Objects.requireNonNull(unstarted.remove(name))))
+                .map(name -> cluster.launch(Objects.requireNonNull(unstarted.remove(name))))
                 .toList();
-        started.forEach(ClusterMember::awaitPeerPort);
+        for (var member : started) {
+            Await.pollSlowly(
+                    member + " listens for peers",
+                    () -> Optional.of(member.config().peerPort()).filter(Ports::isOpen));
+        }
         return this;
     }
 
     /** Starts the next process, with its own name, addresses and empty disk. The clients of the killed member move to it. */
     public void launchInPlaceOf(ClusterMember killed) {
-        killed.launch(unstarted.pollFirstEntry().getValue());
+        killed.relaunch(unstarted.pollFirstEntry().getValue());
     }
 
     /** Waits until all running processes serve as members of one cluster, which has three voters, all of them running. */
     public ManagedCluster awaitHealthy() {
-        running().forEach(ClusterMember::awaitReady);
+        cluster.running().forEach(ClusterMember::awaitReady);
         await("three running voters", status -> {
             var responding = status.getMembersList().stream().filter(member -> member.getAppliedIndex() > 0);
-            return responding.count() == running().size()
+            return responding.count() == cluster.running().size()
                     && votersOf(status).count() == VOTERS
                     && runningVoters(status).size() == VOTERS;
         });
@@ -126,7 +122,7 @@ public final class ManagedCluster {
 
     /** The members of this zone. */
     public List<ClusterMember> zone(String zone) {
-        return processes.members().stream()
+        return cluster.members().stream()
                 .filter(member -> member.config().extraFlags().contains("--zone=" + zone))
                 .toList();
     }
@@ -136,16 +132,12 @@ public final class ManagedCluster {
         return status().getManaged().getEventsList();
     }
 
-    private List<ClusterMember> running() {
-        return processes.members().stream().filter(ClusterMember::isAlive).toList();
-    }
-
     private List<ClusterMember> runningVoters(ClusterStatusResponse status) {
         return votersOf(status)
                 .map(MemberStatus::getMember)
                 .sorted(Comparator.comparing(voter -> voter.getID() != status.getLeader()))
-                .flatMap(voter ->
-                        running().stream().filter(member -> member.name().equals(voter.getName())))
+                .flatMap(voter -> cluster.running().stream()
+                        .filter(member -> member.name().equals(voter.getName())))
                 .toList();
     }
 
@@ -161,15 +153,20 @@ public final class ManagedCluster {
     private ClusterStatusResponse await(String what, Predicate<ClusterStatusResponse> condition) {
         try {
             return Polling.await(
-                    what, TIMEOUT, POLL_INTERVAL, () -> statusAtLeader().filter(condition));
+                    what, Await.TIMEOUT, POLL_INTERVAL, () -> statusAtLeader().filter(condition));
         } catch (AssertionError timeout) {
             throw new AssertionError(timeout.getMessage() + "; the leader reports " + statusAtLeader(), timeout);
         }
     }
 
     private Optional<ClusterStatusResponse> statusAtLeader() {
-        return running().stream()
-                .flatMap(member -> member.clusterStatus().stream())
+        return cluster.running().stream()
+                .flatMap(
+                        member -> member
+                                .tryCall(
+                                        ExtensionGrpc.getClusterStatusMethod(),
+                                        ClusterStatusRequest.getDefaultInstance())
+                                .stream())
                 .filter(status -> status.getLeader() == status.getHeader().getMemberId())
                 .findFirst();
     }

@@ -1,61 +1,66 @@
 package io.actd.multijvm.cluster;
 
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.server.ServerConfig;
+import io.actd.testkit.TcpProxy;
+import io.actd.testkit.TcpProxy.Link;
+import io.actd.testkit.TcpProxy.Route;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
-/** The links between all members, open at first, and the packet loss on them. */
-final class Network implements AutoCloseable {
+/** The links between all members, which are open at first. */
+final class Network {
     private record Direction(String from, String to) {}
 
     private final Map<Direction, Link> links = new ConcurrentHashMap<>();
-    private final List<Direction> blocked = new ArrayList<>(); // in the order they were blocked
-    private @Nullable PacketLoss loss;
+    private final List<Link> blocked = new ArrayList<>();
+    private final Supplier<List<ClusterMember>> running;
 
-    Link link(String from, String to) {
+    /** @param running supplies the members whose processes are alive and not paused */
+    Network(Supplier<List<ClusterMember>> running) {
+        this.running = running;
+    }
+
+    /**
+     * Starts a proxy for the peer port of a member. If the proxy cannot tell which member has opened a connection, it closes
+     * the connection, which would otherwise bypass every partition. That member then connects again.
+     */
+    TcpProxy proxyFor(ServerConfig member) {
+        try {
+            return new TcpProxy(member.peerUrl(), socket -> SocketOwner.of(socket, running.get())
+                    .map(from -> new Route(link(from.name(), member.name()), link(member.name(), from.name()))));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Link link(String from, String to) {
         return links.computeIfAbsent(new Direction(from, to), direction -> new Link());
     }
 
-    /** Blocks every link between these members for which the predicate (from, to) holds. */
-    void block(List<String> members, BiPredicate<String, String> which) {
-        for (String from : members) {
-            for (String to : members) {
-                if (!from.equals(to) && which.test(from, to)) {
-                    link(from, to).block();
-                    blocked.add(new Direction(from, to));
-                }
+    /**
+     * Blocks each link between running members for which the predicate (from, to) holds. Returns once each has held back
+     * data, so a partition that affects nobody fails the test.
+     */
+    void block(BiPredicate<ClusterMember, ClusterMember> which) {
+        for (var from : running.get()) {
+            for (var to : running.get()) {
+                if (from != to && which.test(from, to)) blocked.add(link(from.name(), to.name()));
             }
         }
+        blocked.forEach(Link::block);
+        Await.until("the partition holds back data", () -> blocked.stream().allMatch(Link::hasHeldBack));
     }
 
-    /** Whether every blocked link has held back data. A partition counts as a fault only if it affected the members. */
-    boolean isEffective() {
-        return blocked.stream()
-                .allMatch(direction -> link(direction.from(), direction.to()).hasHeldBack());
-    }
-
-    /** Starts dropping this percentage of packets to and from these ports. */
-    PacketLoss lose(int percent, List<Integer> ports) {
-        PacketLoss startNanos = PacketLoss.of(percent, ports);
-        loss = startNanos;
-        return startNanos;
-    }
-
-    /** Opens all links, delivers the data they held back, and stops packet loss. */
+    /** Opens all links, and delivers the data that they have held back. */
     void heal() {
-        if (loss != null) {
-            loss.close();
-            loss = null;
-        }
-        blocked.forEach(direction -> link(direction.from(), direction.to()).heal());
+        blocked.forEach(Link::open);
         blocked.clear();
-    }
-
-    @Override
-    public void close() {
-        heal();
     }
 }

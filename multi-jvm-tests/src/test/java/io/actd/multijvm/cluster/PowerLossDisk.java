@@ -2,12 +2,12 @@ package io.actd.multijvm.cluster;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ExternalCommand;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -15,10 +15,8 @@ import java.util.Map;
  * A disk for one member that loses all data that was not synced when its power fails. It is an ext4 file system in a file,
  * mounted through a loop device; only root can mount it.
  */
-final class PowerLossDisk implements AutoCloseable {
+final class PowerLossDisk implements Closeable {
     private static final long BYTES = 2L << 30; // the file is sparse: only used blocks take space
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** Shuts ext4 down without writing its journal, as ext4's own crash tests do: EXT4_IOC_SHUTDOWN with NOLOGFLUSH. */
     private static final String SHUTDOWN_SCRIPT =
@@ -69,7 +67,7 @@ final class PowerLossDisk implements AutoCloseable {
 
     @Override
     public void close() {
-        Await.until("nobody uses " + directory, TIMEOUT, () -> succeeds("umount", directory.toString()));
+        Await.until("nobody uses " + directory, () -> succeeds("umount", directory.toString()));
     }
 
     private static boolean succeeds(String... args) {

@@ -8,7 +8,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
@@ -20,7 +19,6 @@ import java.util.Optional;
  * @param text the page; empty if the member does not respond
  */
 public record ScrapedMetrics(String text) {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Scrapes the current metrics. */
     public static ScrapedMetrics of(ServerProcess process) {
@@ -28,10 +26,10 @@ public record ScrapedMetrics(String text) {
     }
 
     /** Scrapes the metrics as soon as the member responds. */
-    public static ScrapedMetrics await(ServerProcess process, Duration timeout) {
-        String name = "metrics of " + process.config().name();
-        return Await.pollSlowly(name, timeout, () -> Optional.of(of(process))
-                .filter(page -> !page.text().isEmpty()));
+    public static ScrapedMetrics await(ServerProcess process) {
+        String name = "metrics of " + process.name();
+        return Await.pollSlowly(
+                name, () -> Optional.of(of(process)).filter(page -> !page.text().isEmpty()));
     }
 
     /** The time in the Date header of the member's response, if it responds. */
@@ -44,7 +42,7 @@ public record ScrapedMetrics(String text) {
 
     private static Optional<HttpResponse<String>> page(ServerProcess process) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(process.config().clientUrl() + "/metrics"))
-                .timeout(TIMEOUT)
+                .timeout(Await.TIMEOUT)
                 .build();
         try (HttpClient client =
                 HttpClient.newBuilder().sslContext(Certificates.httpContext()).build()) {

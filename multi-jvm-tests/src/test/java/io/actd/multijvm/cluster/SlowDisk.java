@@ -17,7 +17,6 @@ import java.util.Map;
  * @param triggerFile the trigger file
  */
 record SlowDisk(Path triggerFile) {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final double LONG_SYNC_SECONDS = 0.5;
     private static final String SYNCS = "etcd_disk_wal_fsync_duration_seconds";
 
@@ -28,13 +27,13 @@ record SlowDisk(Path triggerFile) {
 
     /** Makes syncs slow, and returns once a slow sync has been observed. */
     void begin(ServerProcess process) {
-        ScrapedMetrics before = ScrapedMetrics.await(process, TIMEOUT);
+        ScrapedMetrics before = ScrapedMetrics.await(process);
         try {
             Files.createFile(triggerFile);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Await.pollSlowly(process.config().name() + " reports slow syncs", TIMEOUT, () -> ScrapedMetrics.of(process)
+        Await.pollSlowly(process.name() + " reports slow syncs", () -> ScrapedMetrics.of(process)
                 .meanSince(before, SYNCS)
                 .filter(seconds -> seconds > LONG_SYNC_SECONDS));
     }

@@ -1,6 +1,7 @@
 package io.actd.multijvm.cluster;
 
 import io.actd.multijvm.server.ExternalCommand;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A file system of fixed size in memory, mounted on a directory. Only root can mount it. */
-final class SmallDisk implements AutoCloseable {
+final class SmallDisk implements Closeable {
     private static final int MEBIBYTE = 1 << 20;
 
     private final Path directory;

@@ -1,11 +1,11 @@
 package io.actd.multijvm.cluster;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Finds the process at the other end of a loopback connection, with the socket table of Linux. */
@@ -17,11 +17,10 @@ final class SocketOwner {
 
     private SocketOwner() {}
 
-    /** The name of the process that has a socket from this local port to this remote port. */
-    static Optional<String> of(int localPort, int remotePort, Map<String, Long> pidByName) {
-        return inode(localPort, remotePort).flatMap(inode -> pidByName.entrySet().stream()
-                .filter(entry -> holds(entry.getValue(), "socket:[" + inode + "]"))
-                .map(Map.Entry::getKey)
+    /** Returns the member that has opened the connection which this socket has accepted. */
+    static Optional<ClusterMember> of(Socket accepted, List<ClusterMember> members) {
+        return inode(accepted.getPort(), accepted.getLocalPort()).flatMap(inode -> members.stream()
+                .filter(member -> holds(member.pid(), "socket:[" + inode + "]"))
                 .findFirst());
     }
 

@@ -1,143 +1,165 @@
 package io.actd.multijvm.console;
 
+import static io.actd.testkit.StoredObjects.deployment;
+import static io.actd.testkit.StoredObjects.secret;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.client.Browser;
-import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.testkit.InstanceValues;
+import io.actd.testkit.MemberFlags;
 import java.io.FileFilter;
-import java.nio.file.Files;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.openqa.selenium.Keys;
 
-/** Visits each page of the console, also with few permissions, with hostile values and while members fail. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+/** One journey through each page about the data, on three members with managed membership and without authentication. */
 @Tag("slow")
 class ConsoleIT extends ConsoleTestBase {
-    private static final String MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>";
+    /** As long as the names in a Kubernetes cluster, which must fit on a phone. */
+    private static final String LONG_NAME = "payments-reconciliation-worker-7d9f8b6c5d-x2x9q";
 
-    @Test
-    void overview_showsHealthMembersAndCharts() throws Exception {
-        open("overview");
-        browser.sees("#health", " leads, 3 of 3", "1 member may still fail");
-        Await.until("the page names the leader", Browser.TIMEOUT, () -> browser.texts("#health")
-                .getFirst()
-                .contains(name(leader()) + " leads"));
-        browser.sees("#members tr", name(follower), "this one", "Reachable");
-        put("overview", "");
-        browser.sees(".chart:has(canvas)", "Heap in use", " MB");
-        browser.sees(".legend", "m1", "m2", "m3");
-        browser.sees("#events tr", "became the leader of term");
-
-        var id = call("maintenance/status", "{}").at("/header/member_id").asText();
-        call("maintenance/alarm", "{'action':'ACTIVATE','alarm':'NOSPACE','memberID':'" + id + "'}");
-        try {
-            browser.sees(".finding", "NOSPACE is active for " + name(follower), "actdctl alarm disarm");
-            browser.click("#events button", "Alarms");
-            browser.sees("#events tr", "NOSPACE was raised", "requested by a client");
-        } finally {
-            call("maintenance/alarm", "{'action':'DEACTIVATE','alarm':'NOSPACE','memberID':'" + id + "'}");
-        }
+    /** The election timeout is so long that a slow machine causes no election in the middle of a journey. */
+    @BeforeAll
+    static void startCluster() {
+        var configs = servers.configureCluster(ServerUnderTest.ACTD, 3);
+        var peerUrls = configs.stream().map(ServerConfig::peerUrl).toList();
+        var flags = MemberFlags.managed(List.of("m1", "m2", "m3"), peerUrls, servers.newDirectory())
+                .toArray(String[]::new);
+        member = Members.start(
+                        servers,
+                        configs.stream()
+                                .map(config -> config.in("", config.name(), flags))
+                                .map(config -> config.with("--zone=zone-" + config.name())
+                                        .with("--election-timeout=5000"))
+                                .toList())
+                .member(0);
     }
 
     @Test
-    void largeFolder_isPagedAndSearchedWithTheKeyboard() throws Exception {
-        var puts = IntStream.range(100, 220)
-                .mapToObj(i -> "{'request_put':{'key':'" + base64("many/k" + i) + "'}}")
-                .collect(Collectors.joining(","));
-        call("kv/txn", "{'success':[" + puts + "]}");
+    void startPage_needsNoLoginAndShowsTheManagedMembership() {
+        member.log().await("http://" + member.endpoint() + "/ui/", Await.TIMEOUT);
+
+        browser.open("http://" + member.endpoint());
+
+        browser.sees("#health", " leads, 3 of 3", "1 voter may still fail");
+        browser.sees("#members tr", "m1 this one", "zone-m1");
+        browser.sees("#events tr", "configure", "voters=3");
+        call(
+                "actd/membership/set",
+                "{'settings':{'voter_grace_millis':600000,'replica_grace_millis':3600000,'paused':true}}");
+        browser.sees("#membership-settings", "silent voter after 10 min");
+        browser.sees("#paused", "actdctl cluster resume");
+        var background = "return getComputedStyle(document.body).backgroundColor";
+        var light = browser.script(background);
+        browser.click("button", "Theme");
+        assertNotEquals(light, browser.script(background));
+    }
+
+    @Test
+    void keys_areBrowsedEditedExportedAndImported() {
+        browseLargeFolder();
+        editKeyThatChangesMeanwhile();
+        exportDeleteAndImportFolder();
+    }
+
+    private static void browseLargeFolder() {
+        var values = new TreeMap<String, String>();
+        for (int i = 100; i < 220; i++) values.put("many/k" + i, "value " + i);
+        putAll(values);
+
         open("keys?prefix=many/");
         browser.sees(".tree", "many/ 120", "k199 Show more");
+        browser.click("#detail button", "Next");
+        browser.sees(".key-list tbody tr:first-child", "k150 value 150 9 B");
         browser.click("[role=treeitem]", "Show more");
         browser.click("[role=treeitem]", "k219");
         browser.press(Keys.ARROW_UP, Keys.ENTER);
-        browser.sees("#detail", "many/k218", "The value is empty");
-
+        browser.sees("#detail", "many/k218", "value 218");
+        put("many/k218", "\0\1\376");
+        browser.sees(".value", "00 01 fe");
         browser.press("/", "Y/K21", Keys.ENTER);
         browser.sees("#detail table", "many/k210", "many/k219");
-        assertEquals(10, browser.texts("#detail tr").size());
     }
 
-    @Test
-    void values_areShownByTypeAndLive() throws Exception {
-        put("types/json", "{\"id\":12345678901234567890}");
-        put("types/\u00ff", "\0\1\376");
-        open("keys?key=types/json");
+    private static void editKeyThatChangesMeanwhile() {
+        var key = "edit/" + LONG_NAME;
+        call("lease/grant", "{'ID':1,'TTL':3600}");
+        put(key, "{\"id\":12345678901234567890}", 1);
+
+        open("keys?key=" + key);
         browser.sees(".value", "{ \"id\": 12345678901234567890 }");
-        put("types/json", "changed");
-        browser.sees(".value", "changed");
-        browser.click("[role=treeitem]", "\\xff");
-        browser.sees(".value", "00 01 fe");
-    }
-
-    @Test
-    void keyChangedDuringAnEdit_isOverwrittenOnlyOnRequest() throws Exception {
-        call("lease/grant", "{'ID':1,'TTL':600}");
-        put("edit/a", "first", 1);
-        open("keys?key=edit/a");
         browser.click("button", "Edit");
+        browser.sees(".cm-property", "id");
+        checkLayout("editor");
         typeValue("mine");
-        put("edit/a", "theirs", 1);
+        browser.click("button", "Save");
+        browser.sees(".editor .notice", "not valid JSON");
+        browser.click("label", "Allow invalid JSON");
+        put(key, "theirs", 1);
         browser.click("button", "Save");
         browser.sees(".editor", "Not saved", "theirs");
-        assertEquals("theirs", get("edit/a"));
+        assertEquals("theirs", get(key));
 
         browser.click("button", "Keep my version");
         browser.seesNo(".editor .diff");
         browser.click("button", "Save");
         browser.sees("#detail:has(.value)", "mine", "Lease 1");
-        call("lease/revoke", "{'ID':1}");
+
+        var original = "\357\273\277name:\tcaf\303\251\302\240\r\n\r\n";
+        put("edit/bytes", original);
+        open("keys?key=edit/bytes");
+        browser.sees(".breadcrumbs", "edit/bytes");
+        browser.click("button", "Edit");
+        browser.sees(".CodeMirror-focused");
+        browser.pressWithControl(Keys.END, " ");
+        browser.click("button", "Save");
+        browser.seesNo(".editor");
+        assertEquals(original + " ", get("edit/bytes"));
     }
 
-    @Test
-    void exportedFolder_isRestoredByImportAfterADelete() throws Exception {
-        put("move/a", "\0\u00ff");
+    private static void exportDeleteAndImportFolder() {
+        put("move/a", "\0\377");
         open("keys?prefix=move/");
         browser.click("button", "New key");
         browser.type("dialog [name=key]", "move/b");
+        checkLayout("new-key");
         browser.click("dialog button", "Create");
         browser.click(".breadcrumbs a", "move/");
         browser.sees("#detail", "2 keys");
+        checkLayout("keys");
+
         browser.click("button", "Export");
         FileFilter isExport = file -> file.getName().matches("actd-\\d+\\.json") && file.length() > 0;
-        Await.until("the download", Browser.TIMEOUT, () -> files.toFile().listFiles(isExport).length > 0);
-        var export = files.toFile().listFiles(isExport)[0];
-
-        browser.click("button", "Delete");
-        browser.sees("dialog[open]");
-        browser.press(Keys.ESCAPE);
-        browser.seesNo("dialog");
-        assertEquals("\0\u00ff", get("move/a"));
+        var export =
+                Await.value("the download", () -> Stream.of(downloads.toFile().listFiles(isExport))
+                        .findAny());
         browser.click("button", "Delete");
         browser.click("dialog button", "Delete 2 keys");
         browser.sees("#detail", "No keys here");
 
         browser.click("button", "Import");
-        browser.send(
-                "dialog input",
-                Files.writeString(files.resolve("bad.json"), "[]").toString());
-        browser.sees("dialog", "not an export");
         browser.send("dialog input", export.toString());
         browser.click("dialog button", "Import 2 keys");
         browser.sees("#detail", "2 keys");
-        assertEquals("\0\u00ff", get("move/a"));
+        assertEquals("\0\377", get("move/a"));
     }
 
     @Test
-    void usage_showsSizesHotKeysAndQuotas() throws Exception {
+    void usage_showsSizesHotKeysAndQuotas() {
         put("fill/big/a", "x".repeat(4990));
-        open("keys"); // logs in first, because a key is hot for only a minute
         put("fill/a", "x");
         open("usage?prefix=fill/");
         browser.sees("#prefixes tbody tr:first-child", "fill/big/", "5 kB");
@@ -147,87 +169,147 @@ class ConsoleIT extends ConsoleTestBase {
         browser.click("button", "Set quota");
         browser.type("dialog [name=keys]", "4" + Keys.ENTER);
         browser.sees("#quotas tr", "fill/big/", "1 of 4", "25%");
-        assertFitsPhone();
+        checkLayout("usage");
     }
 
     @Test
-    void history_showsDiffsAndUndoesAfterAPreview() throws Exception {
+    void history_showsDiffsAndUndoesAfterAPreview() {
+        undoWithConflict();
+        undoInStepsWithConflict();
+    }
+
+    private static void undoWithConflict() {
         put("past/mode", "safe");
         put("past/limit", "50");
         put("past/limit", "5000");
         call("kv/deleterange", "{'key':'%s'}", "past/mode");
-        var minute = Instant.now().truncatedTo(ChronoUnit.MINUTES);
-        open("history?prefix=past/&from=" + minute.plusSeconds(3600));
+
+        open("history?prefix=past/&from=" + Instant.now().plusSeconds(3600).truncatedTo(ChronoUnit.MINUTES));
         browser.sees(".empty", "No changes");
-        open("history?prefix=past/&from=" + minute.minusSeconds(600) + "&to=" + minute);
+        open("history?prefix=past/");
         browser.sees(".timeline li", "Deleted past/mode", "safe");
         browser.sees(".timeline li:nth-child(2) ins", "5000");
+        checkLayout("history");
 
         browser.click(".timeline li:nth-child(2) button", "Undo all since");
         browser.sees("dialog", "1 to create, 1 to update, 0 to delete");
-        put("past/limit", "7");
+        checkLayout("undo-preview");
+        put("past/limit", "concurrent");
         browser.click("dialog button", "Change 2 keys");
         browser.sees("dialog", "has changed since the preview");
-        browser.click("dialog button", "Cancel");
-
-        open("history?prefix=past/");
-        browser.sees(".timeline li:nth-child(3) ins", "5000");
-        browser.click(".timeline li:nth-child(3) button", "Undo all since");
-        browser.click("dialog button", "Change 2 keys");
-        browser.seesNo("dialog");
+        browser.click("dialog button", "Preview again");
+        browser.sees("dialog del", "concurrent");
+        confirm("Change 2 keys");
         assertEquals(List.of("50", "safe"), List.of(get("past/limit"), get("past/mode")));
     }
 
+    private static void undoInStepsWithConflict() {
+        var jobs = new TreeMap<String, String>();
+        for (int i = 100_000; i <= 120_000; i++) jobs.put("jobs/" + i, "queued");
+        putAll(jobs);
+        call("kv/deleterange", "{'key':'%s','range_end':'%s'}", "jobs/", "jobs0");
+
+        open("history?prefix=jobs/");
+        browser.sees(".timeline li:first-child", "Deleted 20,001 keys");
+        browser.click(".timeline li:first-child button", "Undo folder");
+        browser.sees("dialog", "20,001 to create", "in 3 steps");
+        put("jobs/115000", "concurrent");
+        browser.click("dialog button", "Change 20,001 keys");
+        browser.sees("#undo-report", "10,000 of 20,001 keys", "Step 2 of 3 failed", "jobs/115000");
+
+        browser.open("about:blank");
+        open("history?prefix=jobs/");
+        browser.click("#undo-report button", "Continue");
+        browser.sees("dialog", "10,000 to create, 1 to update");
+        confirm("Change 10,001 keys");
+        browser.seesNo("#undo-report");
+        var count = call("kv/range", "{'key':'%s','range_end':'%s','count_only':true}", "jobs/", "jobs0");
+        assertEquals(jobs.size(), count.path("count").asInt());
+        assertEquals("queued", get("jobs/115000"));
+    }
+
     @Test
-    void revokedHolder_passesTheLockToItsWaiter() throws Exception {
+    void locks_showTheirQueueAndPassToTheWaiterAfterARevocation() {
         // A JavaScript number cannot tell these IDs apart.
-        for (long lease : new long[] {0x7000000000000001L, 0x7000000000000002L}) {
-            call("lease/grant", "{'ID':'" + lease + "','TTL':600}");
-            put("locks/job/" + Long.toHexString(lease), "", lease);
+        long holder = 0x7000000000000001L;
+        for (long lease : List.of(holder, holder + 1)) {
+            call("lease/grant", "{'ID':'" + lease + "','TTL':3600}");
+            put("billing/job/" + Long.toHexString(lease), "", lease);
         }
+        put("billing/singleton", "shop@host:7355\n" + UUID.randomUUID(), holder + 1);
+
+        open("leases?search=billing/");
+        browser.sees("#locks tr", "billing/singleton", "Pekko lease", "shop@host:7355");
+        browser.sees("#locks tr", "billing/job", "lease 7000000000000001", " 1 Revoke");
+        checkLayout("locks");
+        browser.click("#locks a", "billing/job");
+        browser.sees("#queue", "Holder billing/job/7000000000000001", "1 billing/job/7000000000000002");
+
         open("leases");
-        browser.sees("#locks tr", "locks/job", "lease 7000000000000001", " min ", " 1 Revoke");
-        browser.click("#locks tr:has([href$='locks/job/7000000000000001']) button", "Revoke");
-        browser.click("dialog button", "Revoke lease");
-        browser.sees("#locks tr", "locks/job", "lease 7000000000000002", " 0 Revoke");
-        call("lease/revoke", "{'ID':'" + 0x7000000000000002L + "'}");
+        browser.click("#locks tr:has([href$='billing/job/7000000000000001']) button", "Revoke");
+        confirm("Revoke lease");
+        browser.sees("#locks tr", "billing/job", "lease 7000000000000002", " 0 Revoke");
+    }
+
+    /** The member probes nothing, so the test writes the results of the checks. */
+    @Test
+    void services_showTheHealthOfEachInstance() {
+        int id = 0;
+        for (var value : InstanceValues.VALID.values()) put("/services/good/" + id++, value);
+        for (var value : InstanceValues.INVALID) put("/services/bad/" + id++, value);
+        put("/services/web/10.0.0.1:80", "{\"Addr\":\"10.0.0.1:80\"}");
+        put("/health/checks/web/10.0.0.1:80", "{\"type\":\"tcp\"}");
+        put("/health/status/web/10.0.0.1:80", "{\"status\":\"critical\",\"output\":\"refused\",\"since\":1}");
+
+        open("services");
+        browser.sees(".service:nth-child(1)", "web 1 instance 1 critical", "10.0.0.1:80 Critical TCP", "refused");
+        browser.sees(".summary", "bad", InstanceValues.INVALID.size() + " invalid");
+        browser.click(".summary", "good");
+        for (var address : InstanceValues.VALID.keySet()) browser.sees(".service tr", address + " Unchecked");
+        checkLayout("services");
+
+        put("/health/status/web/10.0.0.1:80", "{\"status\":\"passing\",\"since\":2}");
+        browser.sees(".summary", "web 1 instance 1 passing");
     }
 
     @Test
-    void access_showsWhoMayUseAKey() {
-        open("access");
-        browser.sees("#users", "alice alice Read team/*", "root root Read and write all keys");
-        browser.type("[type=search]", "other");
-        browser.seesNo("#users tbody tr:nth-child(2)");
-        browser.sees("#users tbody tr", "root");
-    }
-
-    @Test
-    void userWithOnePrefix_startsThereAndCannotWrite() throws Exception {
-        put("team/a", "ours");
-        put("secret", "theirs");
-        open("alice", "keys");
-        browser.click("[role=treeitem]", "a");
-        browser.sees(".value", "ours");
-        browser.click("button", "Delete");
-        browser.click("dialog button", "Delete key");
-        browser.sees("dialog", "permission denied");
-        assertFalse(browser.texts(".tree").getFirst().contains("secret"));
-        for (var page : List.of("usage", "history")) {
-            open("alice", page);
-            browser.sees("main", "Your prefixes", "team/a");
+    void kubernetesObjects_areShownAsYamlWithoutTheirSecrets() {
+        for (var version : List.of("1", "2")) {
+            put("k8s/web", deployment(1, "web:" + version).toString(ISO_8859_1));
+            put("k8s/db", secret("hunter" + version).toString(ISO_8859_1));
         }
-        open("alice", "access");
-        browser.sees("#roles", "team/*");
-        open("alice", "keys?key=secret");
-        browser.sees("#detail", "Permission denied");
+        put("/health/checks/k8s/a:80", "{\"type\":\"http\",\"headers\":{\"Authorization\":\"hunter\"}}");
+
+        open("keys?key=k8s/web");
+        browser.sees("#detail", "apps/v1 Deployment shop/web", "image: web:2");
+        assertHidesSecrets("keys?prefix=k8s/", ".key-list", "Deployment shop/web", "Secret shop/db");
+        assertHidesSecrets("keys?search=PASSWORD&values=1", ".matches tr", "Secret shop/db password: <hidden>");
+        assertHidesSecrets("keys?prefix=/health/checks/k8s/", ".key-list", "Health check");
+        assertHidesSecrets("services", ".summary", "k8s", "1 pending");
+        assertHidesSecrets("history?key=k8s/db", ".diff del", "password: <hidden");
+        browser.click("label", "Show Secret");
+        browser.sees(".diff del", "password: aHVudGVyMQ==");
+
+        browser.script("""
+                const send = fetch;
+                window.fetch = (url, init) => url.endsWith('/decode') ? Promise.reject(new TypeError()) : send(url, init);
+                """);
+        assertHidesSecrets("keys?key=k8s/db", "#detail", "Not decoded", "are hidden", "Show Secret");
+    }
+
+    /** The page must not contain the password as text, in Base64 or in hexadecimal. */
+    private static void assertHidesSecrets(String page, String selector, String... shown) {
+        open(page);
+        browser.sees(selector, shown);
+        assertEquals(false, browser.script("return /hunter|aHVudGVy|6b 38 73 00/.test(document.body.outerHTML)"), page);
     }
 
     @Test
-    void markupInKeysAndValues_isShownAsText() throws Exception {
-        call("lease/grant", "{'ID':2,'TTL':600}");
+    void markupInKeysAndValues_isShownAsText() {
+        call("lease/grant", "{'ID':2,'TTL':3600}");
         put("xss/" + MARKUP, MARKUP, 2);
-        put("/services/xss/a", "{\"Addr\":\"" + MARKUP + "\"}");
+        put("/services/xss/a", "{\"Addr\":\"" + MARKUP + "\"}", 2);
+
         for (var page :
                 List.of("keys?prefix=xss/", "keys?search=onerror", "history?prefix=xss/", "leases", "services")) {
             open(page);
@@ -238,6 +320,9 @@ class ConsoleIT extends ConsoleTestBase {
         browser.click("#detail a", "<img");
         browser.sees(".value", MARKUP);
         browser.seesNo("main img, main script");
+        browser.click("button", "Edit");
+        browser.sees(".CodeMirror", MARKUP);
+        browser.seesNo("main img, main script");
         call("lease/revoke", "{'ID':2}");
     }
 
@@ -247,54 +332,20 @@ class ConsoleIT extends ConsoleTestBase {
         var inject = "try { document.createElement('p').innerHTML = '<b>' } catch (e) { return e.name }";
         assertEquals("TypeError", browser.script(inject));
         var request = "return fetch(arguments[0], {mode: 'no-cors'}).then(() => 'sent', () => 'blocked')";
-        assertEquals("blocked", browser.script(request, "http://" + follower.endpoint() + "/version"));
+        assertEquals(
+                "blocked",
+                browser.script(request, "http://localhost:" + member.config().clientPort() + "/version"));
         assertTrue(browser.errors().toString().contains("connect-src"));
     }
 
-    @Test
-    void disabledConsole_isNeitherServedNorLogged() throws Exception {
-        var member = servers.start("--enable-console=false");
-        browser.open("http://" + member.endpoint() + "/ui/");
-        browser.sees("body", "404 page not found");
-        assertFalse(Files.readString(member.logFile()).contains("/ui/"));
-        member.close();
+    private static void open(String page) {
+        browser.open("http://" + member.endpoint() + "/ui/#/" + page);
     }
 
-    /** Runs last, because it destroys the cluster. */
-    @Test
-    @Order(Integer.MAX_VALUE)
-    void membersKilledOneByOne_areReportedWhileKeysStayReadable() throws Exception {
-        put("failover", "before");
-        open("overview");
-        browser.sees("#health", " leads, 3 of 3");
-        var leader = leader();
-        var other = members.stream()
-                .filter(member -> member != leader && member != follower)
-                .findFirst()
-                .orElseThrow();
-        var victim = leader == follower ? other : leader;
-        victim.kill9();
-        browser.sees("#health", "Degraded", "2 of 3", "no member may fail");
-        browser.sees("#members tr", name(victim), "Follower", "Unreachable");
-        leader();
-        open("keys?key=failover");
-        browser.click("button", "Edit");
-        typeValue("after");
-        browser.pressWithControl(Keys.ENTER, "");
-        browser.sees(".value", "after");
-
-        members.stream()
-                .filter(member -> member != follower && member.isAlive())
-                .forEach(ServerProcess::kill9);
-        browser.sees("#banner", "no leader");
-        open("overview");
-        browser.sees("#health", "No quorum: 1 of 3");
-        open("history?key=failover");
-        browser.sees(".timeline del", "before");
-        browser.click(".timeline a", "failover");
-        browser.sees(".split", "failover", "after");
-
-        follower.kill9();
-        browser.sees("#banner", "does not respond", "Open " + name(victim));
+    /** Replaces the text in the editor. */
+    private static void typeValue(String text) {
+        browser.click(".CodeMirror", "");
+        browser.sees(".CodeMirror-focused");
+        browser.pressWithControl("a", text);
     }
 }

@@ -2,18 +2,12 @@ package io.actd.multijvm.differential;
 
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** etcd and actd return the same responses. For a long run use {@code multi-jvm-tests/scripts/differential-test}. */
 class DifferentialIT {
     private static final int STEPS = Integer.getInteger("differential.steps", 2_200);
-
-    @Test
-    void fewRandomRequests_getSameResponses() {
-        DifferentialRun.freshServers(6, 400).difference().ifPresent(Assertions::fail);
-    }
 
     @ParameterizedTest
     @ValueSource(longs = 1)

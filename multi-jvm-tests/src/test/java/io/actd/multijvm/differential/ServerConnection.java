@@ -15,7 +15,6 @@ import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import io.grpc.Status;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +26,6 @@ import java.util.function.Predicate;
 /** A connection and some watch streams to one of the two servers. */
 final class ServerConnection implements AutoCloseable {
     static final int STREAMS = 3;
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final EtcdClient client;
     private final List<WatchStreamClient> streams = new ArrayList<>();
@@ -98,7 +96,7 @@ final class ServerConnection implements AutoCloseable {
 
     private static List<WatchResponse> awaitResponses(
             DuplexStream<?, WatchResponse> stream, Predicate<WatchResponse> property, int count) {
-        return Await.value("watch response", TIMEOUT, () -> {
+        return Await.value("watch response", () -> {
             List<WatchResponse> found =
                     stream.responses().stream().filter(property).toList();
             return found.size() >= count ? Optional.of(found) : Optional.empty();
@@ -120,7 +118,7 @@ final class ServerConnection implements AutoCloseable {
 
     /** All events up to this revision; waits until they have come. */
     List<Event> log(long revision) {
-        return Await.value("log up to " + revision, TIMEOUT, () -> {
+        return Await.value("log up to " + revision, () -> {
             List<Event> events = log.events(0);
             long last =
                     events.isEmpty() ? 1 : events.get(events.size() - 1).getKv().getModRevision();

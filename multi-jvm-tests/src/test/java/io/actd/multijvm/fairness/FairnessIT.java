@@ -7,7 +7,9 @@ import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.DuplexStream;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.client.ResponseLength;
+import io.actd.multijvm.load.Flood;
 import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.Servers;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
@@ -17,7 +19,6 @@ import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.UndoRequest;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -30,19 +31,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Beside each aggressor, victims at the leader and at a follower lose no lease and no event, none of their requests fails, and
- * there is no election. The members have the default flags.
+ * there is no election. The election timeout, and with it the request timeout, is so long that a slow machine does not reach it.
+ * {@code testing/bench/run --fairness} measures the latencies.
  */
-@Isolated
-@Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
+@Tag("fault")
 class FairnessIT {
-    static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String OWN_ADDRESS = "127.0.0.2";
     private static final int IN_FLIGHT = 2000;
     private static final int KEYS_PER_TXN = 100;
@@ -50,18 +49,12 @@ class FairnessIT {
     @RegisterExtension
     static final Servers SERVERS = new Servers();
 
-    private static Members cluster;
+    private static Members<ServerProcess> cluster;
 
     @BeforeAll
     static void start() {
-        cluster = Members.start(SERVERS, 3);
+        cluster = Members.start(SERVERS, 3, "--election-timeout=10000");
         fill("listed/", 5000);
-        // The first calls of each kind load classes, which takes seconds on a busy host.
-        for (var member : cluster.members()) {
-            try (var victim = new Victim(OWN_ADDRESS, member.endpoint())) {
-                victim.runRound();
-            }
-        }
     }
 
     @Test
@@ -144,40 +137,29 @@ class FairnessIT {
                 aggressor);
     }
 
-    /** Tries again after an election, which a stalled host also causes. */
     private static void assertUnharmed(
             String victimAddress, List<String> flooded, int inFlight, ObjIntConsumer<EtcdClient> aggressor) {
-
-        cluster.inOneTerm(() -> {
-            long term = cluster.term();
-            try (var atLeader = new Victim(victimAddress, cluster.leader().endpoint());
-                    var atFollower =
-                            new Victim(victimAddress, cluster.follower().endpoint());
-                    var flood = new Flood(flooded)) {
-                flood.start(inFlight, aggressor);
-                var rounds = new AtomicInteger();
-                try {
-                    Await.until("the victims outlast their TTL, and the aggressor is served", TIMEOUT, () -> {
-                        atLeader.runRound();
-                        atFollower.runRound();
-                        rounds.incrementAndGet();
-                        return atLeader.hasOutlastedTtl() && atFollower.hasOutlastedTtl() && flood.succeeded() > 0;
-                    });
-                } finally {
-                    System.out.println(rounds + " rounds of the victims, " + flood);
-                }
-                atLeader.assertNothingLost();
-                atFollower.assertNothingLost();
-            }
-            assertEquals(term, cluster.term(), "term");
-        });
+        long term = cluster.term();
+        try (var atLeader = new Victim(victimAddress, cluster.leader().endpoint());
+                var atFollower = new Victim(victimAddress, cluster.follower().endpoint());
+                var flood = new Flood(flooded.stream().map(EtcdClient::connect).toList(), inFlight, aggressor)) {
+            Await.until("the victims and the aggressor are served", () -> {
+                atLeader.runRound();
+                atFollower.runRound();
+                return atLeader.hasBeenServed() && atFollower.hasBeenServed() && flood.succeeded() > 0;
+            });
+            System.out.println("FairnessIT: " + flood);
+            atLeader.assertNothingLost();
+            atFollower.assertNothingLost();
+        }
+        assertEquals(term, cluster.term(), "term");
     }
 
     /** Waits for two responses to each watch: that it is created, and its events. */
     private static void catchUp(EtcdClient client, WatchRequest create, int watches) {
         try (var stream = DuplexStream.open(client.channel(), ResponseLength.of(WatchGrpc.getWatchMethod()))) {
             for (int i = 0; i < watches; i++) stream.send(create);
-            Await.pollSlowly("the watches catch up", TIMEOUT, () -> {
+            Await.pollSlowly("the watches catch up", () -> {
                 stream.closeStatus().ifPresent(status -> {
                     throw status.asRuntimeException();
                 });
@@ -190,7 +172,7 @@ class FairnessIT {
     private static long fill(String prefix, int keys) {
         var value = bytes(UUID.randomUUID().toString().repeat(28));
         long revision = 0;
-        try (var client = EtcdClient.connect(cluster.leader().endpoint(), TIMEOUT)) {
+        try (var client = cluster.leader().connect()) {
             for (int first = 0; first < keys; first += KEYS_PER_TXN) {
                 var txn = TxnRequest.newBuilder();
                 for (int i = first; i < first + KEYS_PER_TXN; i++)
@@ -198,8 +180,7 @@ class FairnessIT {
                             .getRequestPutBuilder()
                             .setKey(bytes(prefix + i))
                             .setValue(value);
-                revision = Await.retry(
-                                "the keys are put", TIMEOUT, () -> client.call(KVGrpc.getTxnMethod(), txn.build()))
+                revision = Await.retry("the keys are put", () -> client.call(KVGrpc.getTxnMethod(), txn.build()))
                         .getHeader()
                         .getRevision();
             }

@@ -32,8 +32,9 @@ import java.util.stream.Stream;
 /** A modest application with Gets, Puts, a watch, leases and a lock on one connection. It retries nothing. */
 final class Victim implements AutoCloseable {
     private static final int LEASES = 100;
-    private static final int TTL_SECONDS = 6;
-    private static final int MIN_ROUNDS = 3;
+    private static final int TTL_SECONDS = 60;
+    private static final int MIN_ROUNDS = 10;
+    private static final int MIN_RENEWALS = 3;
 
     /** Its own, so that the aggressor does not delay it in this JVM. */
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -47,7 +48,7 @@ final class Victim implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     Victim(String source, String endpoint) {
-        client = EtcdClient.connectFrom(source, loop, endpoint, FairnessIT.TIMEOUT);
+        client = EtcdClient.connectFrom(source, loop, endpoint, Await.TIMEOUT);
         watch = client.watch();
         watch.create(WatchCreateRequest.newBuilder().setKey(bytes(key)).build());
         watch.stream().await(0);
@@ -82,9 +83,9 @@ final class Victim implements AutoCloseable {
         assertEquals(Optional.empty(), keepAlives.closeStatus());
     }
 
-    /** Returns whether the leases would have expired by now without their renewals. */
-    boolean hasOutlastedTtl() {
-        return revisions.size() >= MIN_ROUNDS && keepAlives.count() >= (TTL_SECONDS + 1) * LEASES;
+    /** Returns whether it has completed enough rounds, and whether each lease has been renewed several times. */
+    boolean hasBeenServed() {
+        return revisions.size() >= MIN_ROUNDS && keepAlives.count() >= MIN_RENEWALS * LEASES;
     }
 
     void assertNothingLost() {
@@ -94,7 +95,7 @@ final class Victim implements AutoCloseable {
                         .filter(renewal -> renewal.getTTL() <= 0)
                         .count(),
                 "renewals of lost leases");
-        Await.until("all events", FairnessIT.TIMEOUT, () -> watch.events(0).size() >= revisions.size());
+        Await.until("all events", () -> watch.events(0).size() >= revisions.size());
         assertEquals(
                 revisions,
                 watch.events(0).stream()

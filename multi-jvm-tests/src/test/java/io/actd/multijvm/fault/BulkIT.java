@@ -3,15 +3,12 @@ package io.actd.multijvm.fault;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
-import org.junit.jupiter.api.Order;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Order(Integer.MAX_VALUE) // needs processes of its own
-@Tag("soak")
-@Isolated
+@Tag("fault")
 class BulkIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
@@ -19,11 +16,10 @@ class BulkIT {
     // track record D18: many operations and a short log in memory; a member that was down catches up from disk
     @Test
     void bulkLoadWithKillsAndPauses_keepsGuarantees() {
-        Load load = cluster.dedicated()
-                .start(3, "--snapshot-count=5000", "--snapshot-catchup-entries=1000")
-                .load()
-                .bulk(50, FaultCluster.times(14_000));
-        ClusterMember away = cluster.followers().get(0);
+        Load load = cluster.start(3, "--snapshot-count=5000", "--snapshot-catchup-entries=1000")
+                .lightLoad(Duration.ZERO)
+                .addConcurrentRequests(50);
+        ClusterMember away = cluster.follower();
         away.kill();
         load.awaitWrites(10_000);
         away.restart();
@@ -33,6 +29,6 @@ class BulkIT {
         slow.pause();
         load.awaitWrites(1_000);
         slow.resume();
-        load.awaitBulk();
+        load.awaitWrites(FaultCluster.times(10_000));
     }
 }

@@ -4,15 +4,12 @@ import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.cluster.SmallDiskContent;
 import io.actd.multijvm.load.Load;
-import org.junit.jupiter.api.Order;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Order(Integer.MAX_VALUE) // needs processes of its own
 @Tag("soak")
-@Isolated
 class DiskFullIT {
     /** MiB: less than the 56 that LevelDB keeps free plus the 50 that the test writes. */
     private static final int SOON_FULL = 90;
@@ -24,15 +21,15 @@ class DiskFullIT {
     void followerStoreDiskFull_exitsWithReasonWhileWritesContinue() {
         Load load = cluster.onDisksOf(768, SmallDiskContent.STORE)
                 .start(3, "--disk-reserve-bytes=0")
-                .load();
-        ClusterMember full = cluster.followers().get(0);
-        cluster.fillDisk(full, SOON_FULL);
+                .lightLoad(Duration.ZERO);
+        ClusterMember full = cluster.follower();
+        full.fillDisk(SOON_FULL);
         load.sendBurst(8, 400, 128 << 10); // few at a time, so that none times out with TLS
         full.awaitExitOnFullDisk();
-        cluster.fillDisk(full, 1); // RocksDB frees enough space for a start when it reopens the store
+        full.fillDisk(1); // RocksDB frees enough space for a start when it reopens the store
         full.assertStartFailsOnFullDisk();
         load.awaitWrites(300);
-        cluster.freeDisk(full);
+        full.freeDisk();
         full.restart();
         load.awaitWrites(200);
     }

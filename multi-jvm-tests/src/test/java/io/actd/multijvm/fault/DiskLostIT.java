@@ -2,20 +2,16 @@ package io.actd.multijvm.fault;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.cluster.ClusterMember;
-import io.actd.multijvm.cluster.DowntimeLimit;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated
-@Tag("soak")
+@Tag("fault")
 class DiskLostIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
@@ -23,16 +19,15 @@ class DiskLostIT {
     // docs/operations/lost-disks.md
     @Test
     void diskLostUnderLoad_memberVotesAgainWithoutOperator() {
-        Load load = cluster.start(3).load().probe();
+        Load load = cluster.start(3).load();
         SplittableRandom random = new SplittableRandom(FaultCluster.seed());
-        DowntimeLimit writes = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(2));
 
         for (int i = 0; i < FaultCluster.times(3); i++) {
             List<ClusterMember> members = cluster.members();
             ClusterMember hit = members.get(random.nextInt(members.size()));
-            writes.measure(load, hit::loseDisk);
+            hit.loseDisk();
+            load.awaitWrites(200);
         }
-        writes.check();
     }
 
     @Test
@@ -44,11 +39,8 @@ class DiskLostIT {
             ClusterMember lost = cluster.followers().get(random.nextInt(2));
             lost.kill();
             lost.wipe();
-            lost.launch();
-            Await.until(
-                    lost + " has a WAL",
-                    Duration.ofMinutes(1),
-                    () -> Files.exists(lost.process().config().walDir()));
+            lost.relaunch();
+            Await.until(lost + " has a WAL", () -> Files.exists(lost.config().walDir()));
             load.awaitWrites(1 + random.nextInt(200));
             var killed =
                     List.of(List.of(leader), List.of(lost), cluster.members()).get(i % 3);

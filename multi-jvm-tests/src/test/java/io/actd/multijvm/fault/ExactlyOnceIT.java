@@ -22,7 +22,6 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,22 +31,19 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Puts each key once, breaks the connection or kills the leader while a batch of puts is in flight, and retries those
  * without a response at another member. A key whose version is above 1 was written twice.
  */
-@Isolated
-@Tag("soak")
+@Tag("fault")
 class ExactlyOnceIT {
     private static final int RETRIES = 10_000;
     private static final int BATCH = 1_000;
     private static final int ROUNDS_PER_KILL = 6;
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
-    final FaultCluster cluster = new FaultCluster().dedicated();
+    final FaultCluster cluster = new FaultCluster();
 
     @Test
     void tenThousandForcedRetries_duplicatesOnlyWithoutIds() throws Exception {
@@ -88,9 +84,9 @@ class ExactlyOnceIT {
             for (int i = 0; i < BATCH; i++) keys.add(prefix + "/" + i);
             writes += BATCH;
 
-            var url = URI.create(first.process().config().clientUrl());
+            var url = URI.create(first.config().clientUrl());
             try (var proxy = new TcpProxy(url.toString());
-                    var client = EtcdClient.connect(proxy.url().replace("http", url.getScheme()), TIMEOUT)) {
+                    var client = EtcdClient.connect(proxy.url().replace("http", url.getScheme()), Await.TIMEOUT)) {
                 read(client, prefix); // connects
                 var calls = send(client, keys);
                 Futures.successfulAsList(List.of(calls.getFirst())).get();
@@ -108,8 +104,8 @@ class ExactlyOnceIT {
         }
 
         private void retry(ClusterMember member, List<String> keys, String prefix) {
-            try (var client = EtcdClient.connect(member.process().config().clientUrl(), TIMEOUT)) {
-                Await.until("all retries succeed", TIMEOUT, () -> {
+            try (var client = EtcdClient.connect(member.config().clientUrl(), Await.TIMEOUT)) {
+                Await.until("all retries succeed", () -> {
                     removeAcknowledged(keys, send(client, keys));
                     return keys.isEmpty();
                 });
@@ -130,7 +126,7 @@ class ExactlyOnceIT {
                     .setKey(bytes(prefix + "/"))
                     .setRangeEnd(bytes(prefix + "0"))
                     .build();
-            return Await.pollSlowly("a read succeeds", TIMEOUT, () -> {
+            return Await.pollSlowly("a read succeeds", () -> {
                 try {
                     return Optional.of(
                             client.call(KVGrpc.getRangeMethod(), range).getKvsList());
@@ -147,7 +143,7 @@ class ExactlyOnceIT {
                 if (withIds) metadata.put(Metadata.Key.of(RequestId.HEADER, Metadata.ASCII_STRING_MARSHALLER), key);
                 calls.add(KVGrpc.newFutureStub(client.channel())
                         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(metadata))
-                        .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                        .withDeadlineAfter(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .put(PutRequest.newBuilder().setKey(bytes(key)).build()));
             }
             return calls;

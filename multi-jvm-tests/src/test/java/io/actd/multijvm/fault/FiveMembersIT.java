@@ -6,18 +6,14 @@ import io.actd.multijvm.load.Load;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Order(Integer.MAX_VALUE) // needs processes of its own
-@Tag("soak")
-@Isolated
+@Tag("fault")
 class FiveMembersIT {
     @RegisterExtension
-    final FaultCluster cluster = new FaultCluster();
+    final FaultCluster cluster = new FaultCluster().withProxies();
 
     private enum Fault {
         KILL,
@@ -37,7 +33,7 @@ class FiveMembersIT {
             for (var member : pair)
                 recoveries.add(inject(Fault.values()[random.nextInt(Fault.values().length)], member));
             load.awaitWrites(300);
-            pair.stream().filter(member -> !member.isAlive()).forEach(ClusterMember::launch);
+            pair.stream().filter(member -> !member.isAlive()).forEach(ClusterMember::relaunch);
             load.awaitWrites(100);
             cluster.heal();
             recoveries.forEach(Runnable::run);

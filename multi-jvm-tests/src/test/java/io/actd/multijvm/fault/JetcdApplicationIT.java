@@ -1,60 +1,113 @@
 package io.actd.multijvm.fault;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.Certificates;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
-import io.actd.multijvm.load.Load;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.Watch;
+import io.etcd.jetcd.options.PutOption;
+import io.etcd.jetcd.options.WatchOption;
+import io.etcd.jetcd.support.Observers;
+import io.etcd.jetcd.watch.WatchResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-/**
- * An application uses jetcd to write, read, watch all keys and hold leases, alongside the default clients, while one
- * member after another is killed, restarted or replaced.
- *
- * <p>After the test, {@link FaultCluster} checks the following:
- *
- * <ul>
- *   <li>No acknowledged write is lost: each acknowledged put of jetcd is in the log at its revision, and each of its
- *     reads shows all writes that completed before it ({@code RevisionOrderChecker}).
- *   <li>The watch has no gaps and no duplicates: the server sends every event from the revision that jetcd requested
- *     ({@code WatchChecker}), and jetcd delivers all events except those that it never requested
- *     ({@code JetcdApplication.problems}).
- *   <li>Leases do not expire early. They expire at most an election timeout and a second late, counted from the last
- *     renewal or leader change (spec L-6) and excluding the time in which no client could write ({@code LeaseChecker},
- *     {@code LeaseExpiryChecker}). The lease that jetcd keeps alive throughout still exists at the end
- *     ({@code JetcdApplication.finish}).
- *   <li>All members have the hash of the history that the clients saw ({@code FaultCluster.wrongHashes}).
- * </ul>
- */
-@Isolated
-@Tag("soak")
+/** An application uses one jetcd client for all members, while one member after another is killed, restarted or replaced. */
+@Tag("fault")
 class JetcdApplicationIT {
+    private static final ByteSequence KEY = ByteSequence.from("key", UTF_8);
+    private static final int TTL_SECONDS = 45;
+
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
 
+    private final List<Long> watchedVersions = new CopyOnWriteArrayList<>();
+    private final AtomicInteger renewals = new AtomicInteger();
+    private volatile boolean closing;
+
     @Test
-    void membersKilledRestartedAndReplaced_jetcdLosesNothing() {
-        Load load = cluster.start(3).load().jetcd(cluster.endpoints());
-        for (int i = 0; i < FaultCluster.times(1); i++) {
-            ClusterMember killed = cluster.leader();
-            killed.kill();
-            load.awaitJetcd(20);
-            killed.restart();
-            cluster.moveLeader(killed);
-            load.awaitJetcd(20);
-            ClusterMember restarted = cluster.followers().get(0);
-            restarted.stop();
-            load.awaitJetcd(20);
-            restarted.restart();
-            ClusterMember wiped = cluster.followers().get(1);
-            wiped.kill();
-            cluster.remove(wiped);
-            wiped.wipe();
-            load.awaitJetcd(20);
-            cluster.add(wiped);
-            cluster.moveLeader(wiped);
-            load.awaitJetcd(20);
+    void membersKilledRestartedAndReplaced_watchAndLeaseSurvive() throws Exception {
+        var urls = cluster.start(3).members().stream()
+                .map(member -> member.config().clientUrl())
+                .toArray(String[]::new);
+        var builder = Client.builder().endpoints(urls);
+        if (urls[0].startsWith("https")) builder.sslContext(Certificates::asRoot);
+        var jetcd = builder.build();
+        try {
+            long lease = jetcd.getLeaseClient().grant(TTL_SECONDS).get().getID();
+            jetcd.getLeaseClient().keepAlive(lease, Observers.observer(response -> renewals.incrementAndGet()));
+            watch(jetcd);
+            Runnable write = () -> writeAndAwaitEvents(jetcd, lease);
+            write.run();
+
+            for (int i = 0; i < FaultCluster.times(1); i++) failEachMember(write);
+
+            Await.count("renewals", renewals.get() + 1, renewals::get);
+            assertEquals(
+                    lease,
+                    jetcd.getKVClient().get(KEY).get().getKvs().getFirst().getLease());
+        } finally {
+            closing = true;
+            jetcd.close();
         }
+    }
+
+    private void failEachMember(Runnable write) {
+        ClusterMember killed = cluster.leader();
+        killed.kill();
+        write.run();
+        killed.restart();
+        cluster.moveLeader(killed);
+
+        List<ClusterMember> followers = cluster.followers();
+        followers.getFirst().stop();
+        write.run();
+        followers.getFirst().restart();
+
+        cluster.killAndRemove(followers.getLast());
+        write.run();
+        cluster.addAgain(followers.getLast());
+        cluster.moveLeader(followers.getLast());
+        write.run();
+    }
+
+    /** jetcd resumes a watch by itself, unless the connection breaks while it sends. The application then watches again. */
+    private void watch(Client jetcd) {
+        // Only this key is written, so its version n has the revision n + 1.
+        var option =
+                WatchOption.builder().withRevision(watchedVersions.size() + 2L).build();
+        Consumer<WatchResponse> onEvents = response -> response.getEvents()
+                .forEach(event -> watchedVersions.add(event.getKeyValue().getVersion()));
+        jetcd.getWatchClient().watch(KEY, option, Watch.listener(onEvents, error -> {}, () -> {
+            if (!closing) watch(jetcd);
+        }));
+    }
+
+    /** Puts the key, and asserts that the watch delivers each of its versions once and in order. */
+    private void writeAndAwaitEvents(Client jetcd, long lease) {
+        var option = PutOption.builder().withLeaseId(lease).build();
+        long revision = Await.pollSlowly("a put of jetcd", () -> jetcd.getKVClient()
+                        .put(KEY, KEY, option)
+                        .orTimeout(10, TimeUnit.SECONDS)
+                        .handle((response, failure) -> Optional.ofNullable(response))
+                        .join())
+                .getHeader()
+                .getRevision();
+        Await.count("events", revision - 1, watchedVersions::size);
+        var seen = List.copyOf(watchedVersions);
+        assertEquals(LongStream.rangeClosed(1, seen.size()).boxed().toList(), seen);
     }
 }

@@ -1,26 +1,29 @@
 package io.actd.multijvm.fault;
 
+import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Tag("soak")
-@Isolated
+@Tag("fault")
 class LeaderMovedIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
 
-    // thesis §3.10
+    // thesis §3.10; a leader that is stopped also transfers its leadership (spec OP-62)
     @Test
     void repeatedTransfersUnderLoad_loseNothing() {
         Load load = cluster.start(3).load();
-        for (int i = 0; i < FaultCluster.times(4); i++) {
+
+        for (int i = 0; i < FaultCluster.times(2); i++) {
             cluster.moveLeader(cluster.followers().get(i % 2));
-            load.awaitWrites(100);
+            load.awaitWrites(200);
+            ClusterMember stopped = cluster.leader();
+            stopped.stop();
+            load.awaitWrites(200);
+            stopped.restart();
         }
-        load.awaitLeasesExpired(3);
     }
 }

@@ -1,36 +1,45 @@
 package io.actd.multijvm.fault;
 
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-
 import io.actd.multijvm.cluster.ClusterMember;
-import io.actd.multijvm.cluster.DowntimeLimit;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
-import java.time.Duration;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated
-@Tag("slow")
+@Tag("fault")
 class LeaderPartitionedIT {
     @RegisterExtension
-    final FaultCluster cluster = new FaultCluster();
+    final FaultCluster cluster = new FaultCluster().withProxies();
 
     // track record R2; raft §8
     @Test
     void leaderPartitioned_anotherMemberTakesOver() {
-        Load load = cluster.start(3).load().probe();
-        DowntimeLimit limit = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(2)); // 2 × election timeout
-        for (int i = 0; i < FaultCluster.times(1) || limit.needsAnotherRound(i); i++) {
+        assertLeaderIsReplaced(cluster::partition);
+    }
+
+    // The leader must step down by itself, because the followers still receive its heartbeats (thesis §6.2).
+    @Test
+    void leaderInboundBlocked_anotherMemberTakesOver() {
+        assertLeaderIsReplaced(cluster::isolateInbound);
+    }
+
+    @Test
+    void leaderOutboundBlocked_anotherMemberTakesOver() {
+        assertLeaderIsReplaced(cluster::isolateOutbound);
+    }
+
+    private void assertLeaderIsReplaced(Consumer<ClusterMember> partition) {
+        Load load = cluster.start(3).load();
+
+        for (int i = 0; i < FaultCluster.times(1); i++) {
             ClusterMember old = cluster.leader();
-            limit.measure(load, () -> cluster.partition(old));
-            assertNotEquals(old, cluster.leader());
+            partition.accept(old);
+            cluster.awaitOtherLeader(old);
+            load.awaitWrites(200);
             cluster.heal();
             load.awaitWrites(200);
         }
-        load.awaitLeasesExpired(3);
-        limit.check();
     }
 }

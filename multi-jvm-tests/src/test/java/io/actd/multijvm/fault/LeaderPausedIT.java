@@ -1,17 +1,14 @@
 package io.actd.multijvm.fault;
 
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-
+import io.actd.multijvm.client.Await;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated
-@Tag("slow")
+@Tag("fault")
 class LeaderPausedIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
@@ -23,8 +20,9 @@ class LeaderPausedIT {
         for (int i = 0; i < FaultCluster.times(1); i++) {
             ClusterMember old = cluster.leader();
             old.pause();
-            load.runFor(FaultCluster.pause(i));
-            assertNotEquals(old, cluster.leader());
+            Await.elapse(FaultCluster.pause(i));
+            cluster.awaitOtherLeader(old);
+            load.awaitWrites(100);
             old.resume();
             load.awaitWrites(300);
         }

@@ -9,10 +9,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Tag("soak")
-@Isolated
+@Tag("fault")
 class MajorityLostIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
@@ -22,7 +20,7 @@ class MajorityLostIT {
     void twoOfThreeKilled_writesStopUntilRestart() {
         Load load = cluster.start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
-            ClusterMember survivor = cluster.followers().get(0);
+            ClusterMember survivor = cluster.follower();
             cluster.members().stream().filter(member -> member != survivor).forEach(ClusterMember::kill);
             assertTrue(load.writesStallFor(Duration.ofSeconds(3)));
             cluster.restartAll();

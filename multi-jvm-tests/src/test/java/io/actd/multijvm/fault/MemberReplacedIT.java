@@ -6,10 +6,8 @@ import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Tag("soak")
-@Isolated
+@Tag("fault")
 class MemberReplacedIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
@@ -19,12 +17,10 @@ class MemberReplacedIT {
     void memberWipedAndAddedAgain_catchesUp() {
         Load load = cluster.start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
-            ClusterMember replaced = cluster.followers().get(0);
-            replaced.kill();
+            ClusterMember replaced = cluster.follower();
+            cluster.killAndRemove(replaced);
             load.awaitWrites(200);
-            cluster.remove(replaced);
-            replaced.wipe();
-            cluster.add(replaced);
+            cluster.addAgain(replaced);
             load.awaitWrites(200);
         }
     }

@@ -1,17 +1,13 @@
 package io.actd.multijvm.fault;
 
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("soak")
-@Isolated
 class NetworkDisconnectedIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
@@ -24,7 +20,7 @@ class NetworkDisconnectedIT {
             ClusterMember old = cluster.leader();
             cluster.unplug(old);
             load.awaitWrites(200);
-            assertNotEquals(old, cluster.leader());
+            cluster.awaitOtherLeader(old);
             cluster.heal();
             load.awaitWrites(200);
         }

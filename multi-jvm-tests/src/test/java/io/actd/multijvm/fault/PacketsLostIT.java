@@ -5,10 +5,8 @@ import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("soak")
-@Isolated
 class PacketsLostIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();

@@ -1,29 +1,36 @@
 package io.actd.multijvm.fault;
 
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Tag("soak")
-@Isolated
+@Tag("fault")
 class PartitionFlapsIT {
     @RegisterExtension
-    final FaultCluster cluster = new FaultCluster();
+    final FaultCluster cluster = new FaultCluster().withProxies();
 
     // a network that comes and goes faster than an election
     @Test
     void leaderPartitionFlaps_losesNothing() {
         Load load = cluster.start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
-            cluster.flap(4, Duration.ofMillis(400), cluster.leader());
+            flap(cluster.leader(), 4, Duration.ofMillis(400));
             load.awaitWrites(100);
-            cluster.flap(2, Duration.ofMillis(1500), cluster.leader());
+            flap(cluster.leader(), 2, Duration.ofMillis(1500));
             load.awaitWrites(100);
         }
-        load.awaitLeasesExpired(3);
+    }
+
+    private void flap(ClusterMember member, int times, Duration each) {
+        for (int i = 0; i < times; i++) {
+            cluster.partition(member);
+            Await.elapse(each);
+            cluster.heal();
+        }
     }
 }

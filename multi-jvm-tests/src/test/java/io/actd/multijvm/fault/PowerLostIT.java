@@ -6,10 +6,8 @@ import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("soak")
-@Isolated
 class PowerLostIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();

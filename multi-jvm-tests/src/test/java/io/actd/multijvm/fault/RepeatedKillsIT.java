@@ -11,14 +11,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("soak")
-@Isolated
 class RepeatedKillsIT {
-    /** Starting members and simulations compete with the leader for the CPUs. */
-    private static final Duration EXPIRY_DELAY = Duration.ofSeconds(10);
-
     private final Random random = new Random(FaultCluster.seed());
 
     @RegisterExtension
@@ -27,7 +22,7 @@ class RepeatedKillsIT {
     // Writes need only a majority, so the third member is often killed again while it recovers.
     @Test
     void randomMembersKilledAsSoonAsWritesSucceed_keepAcknowledgedWrites() {
-        Load load = cluster.start(3).load().allowLeaseExpiryDelay(EXPIRY_DELAY);
+        Load load = cluster.start(3).load();
         for (int i = 0; i < FaultCluster.times(10); i++) {
             killAndLaunchSome();
             load.awaitWrites(1 + random.nextInt(500));
@@ -40,14 +35,14 @@ class RepeatedKillsIT {
     @Test
     void randomVotersAndReplicasKilled_keepAcknowledgedWritesAndThreeVoters() {
         var managed = cluster.managed(5, "--voter-grace-period=3s").start();
-        Load load = cluster.load().thinkTime(Duration.ofMillis(20)).allowLeaseExpiryDelay(EXPIRY_DELAY);
+        Load load = cluster.lightLoad(Duration.ofMillis(20));
         for (int i = 0; i < FaultCluster.times(1); i++) {
             var voters = managed.voters();
             var replaced = voters.get(random.nextInt(voters.size()));
             replaced.kill();
             managed.awaitHealthy();
             TestCounters.add("replicas promoted", 1);
-            replaced.launch();
+            replaced.relaunch();
             for (int j = 0; j < 4; j++) {
                 killAndLaunchSome();
                 load.awaitWrites(1 + random.nextInt(100));
@@ -62,6 +57,6 @@ class RepeatedKillsIT {
         Collections.shuffle(members, random);
         var killed = members.subList(0, 1 + random.nextInt(members.size()));
         killed.forEach(ClusterMember::kill);
-        killed.forEach(ClusterMember::launch);
+        killed.forEach(ClusterMember::relaunch);
     }
 }

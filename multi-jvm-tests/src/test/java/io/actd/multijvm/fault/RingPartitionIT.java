@@ -8,13 +8,11 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Tag("soak")
-@Isolated
+@Tag("fault")
 class RingPartitionIT {
     @RegisterExtension
-    final FaultCluster cluster = new FaultCluster();
+    final FaultCluster cluster = new FaultCluster().withProxies();
 
     // raft §5.3: a member gets no response from the member it can reach, so no member wins a majority
     @Test

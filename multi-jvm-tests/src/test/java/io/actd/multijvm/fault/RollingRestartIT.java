@@ -6,18 +6,15 @@ import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Tag("soak")
-@Isolated
+@Tag("fault")
 class RollingRestartIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
 
-    // jetcd's watch and leases survive the restart of every member
     @Test
-    void rollingRestart_watchAndLeaseSurvive() {
-        Load load = cluster.start(3).load().jetcd(cluster.endpoints());
+    void rollingRestart_losesNothing() {
+        Load load = cluster.start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
             for (ClusterMember member : cluster.members()) {
                 member.stop();

@@ -4,14 +4,10 @@ import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.cluster.SmallDiskContent;
 import io.actd.multijvm.load.DiskSpaceClient;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Order(Integer.MAX_VALUE) // needs processes of its own
-@Isolated
 @Tag("soak")
 class SingleMemberDiskNearlyFullIT {
     /** Less than the reserve, but more than LevelDB needs. */
@@ -28,7 +24,7 @@ class SingleMemberDiskNearlyFullIT {
         try (DiskSpaceClient client = new DiskSpaceClient(member)) {
             client.writeData();
         }
-        cluster.fillDisk(member, NEARLY_FULL);
+        member.fillDisk(NEARLY_FULL);
         cluster.awaitNoSpaceAlarm(member);
         member.kill();
         member.restart();
@@ -39,7 +35,7 @@ class SingleMemberDiskNearlyFullIT {
             client.freeSpace();
             cluster.disarm(member);
             cluster.awaitNoSpaceAlarm(member); // the disk is still nearly full, so the alarm comes back
-            cluster.freeDisk(member);
+            member.freeDisk();
             cluster.disarm(member);
             client.writeData();
             client.assertDataPresent();

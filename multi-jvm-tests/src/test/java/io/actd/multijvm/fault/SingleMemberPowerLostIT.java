@@ -6,21 +6,17 @@ import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.load.Flood;
 import io.actd.multijvm.load.Load;
-import io.grpc.StatusRuntimeException;
-import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("soak")
-@Isolated
 class SingleMemberPowerLostIT {
     private static final String FILLING = "v".repeat(128 << 10);
 
@@ -47,13 +43,13 @@ class SingleMemberPowerLostIT {
         Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
         for (int round = 1; round <= 3; round++) {
             int wanted = acknowledged.size() + 1200;
-            try (EtcdClient client = member.connect();
-                    ExecutorService writers = Executors.newCachedThreadPool()) {
-                for (int writer = 0; writer < 100; writer++) {
-                    String prefix = round + "/" + writer + "/";
-                    writers.execute(() -> putUntil(writers::isShutdown, client, prefix, acknowledged));
-                }
-                Await.until(wanted + " puts", Duration.ofMinutes(2), () -> acknowledged.size() >= wanted);
+            var keys = new AtomicInteger(round * 1_000_000);
+            try (var writers = new Flood(List.of(member.connect()), 100, (client, thread) -> {
+                var key = "key" + keys.getAndIncrement();
+                client.put(key, key + FILLING);
+                acknowledged.add(key);
+            })) {
+                Await.count("puts", wanted, acknowledged::size);
                 member.losePower();
             }
             member.restart();
@@ -63,17 +59,6 @@ class SingleMemberPowerLostIT {
                 var values = client.get(key).getKvsList().stream()
                         .map(keyValue -> keyValue.getValue().toStringUtf8());
                 assertEquals(1, values.filter((key + FILLING)::equals).count(), key);
-            }
-        }
-    }
-
-    private static void putUntil(BooleanSupplier done, EtcdClient client, String prefix, Queue<String> acknowledged) {
-        for (int n = 0; !done.getAsBoolean(); n++) {
-            try {
-                client.put(prefix + n, prefix + n + FILLING);
-                acknowledged.add(prefix + n);
-            } catch (StatusRuntimeException timeoutOrPowerLoss) {
-                // this put may be lost
             }
         }
     }

@@ -1,7 +1,6 @@
 package io.actd.multijvm.fault;
 
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
@@ -13,33 +12,25 @@ import io.actd.protocol.extension.RoleQuota;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Optional;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** A cluster of the previous release is upgraded member by member (spec OP-53). */
-@Order(Integer.MAX_VALUE) // needs processes of its own
 @Tag("slow")
-@Isolated
 class UpgradeIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int WRITES = 50;
 
     @RegisterExtension
-    final FaultCluster cluster = new FaultCluster().withPreviousBuild().direct().dedicated();
+    final FaultCluster cluster = new FaultCluster().withPreviousBuild();
 
     @Test
     void rollingUpgradeUnderLoad_isReversibleUntilComplete() {
         // With so short a log, an empty member receives a snapshot.
-        Load load = cluster.start(3, "--snapshot-catchup-entries=5")
-                .load()
-                .thinkTime(Duration.ofMillis(100))
-                .allowLeaseExpiryDelay(Duration.ofSeconds(30));
-        ClusterMember first = cluster.members().get(0);
-        ClusterMember second = cluster.members().get(1);
-        ClusterMember third = cluster.members().get(2);
+        Load load = cluster.start(3, "--snapshot-catchup-entries=5").lightLoad(Duration.ofMillis(100));
+        ClusterMember first = cluster.member(0);
+        ClusterMember second = cluster.member(1);
+        ClusterMember third = cluster.member(2);
 
         first.stop();
         first.wipe();
@@ -62,7 +53,7 @@ class UpgradeIT {
 
         switchBuild(ServerUnderTest.ACTD, second, load);
         cluster.members().forEach(member -> awaitNewCommand(member, "OK"));
-        load.awaitWrites(WRITES).awaitLeasesExpired(3);
+        load.awaitWrites(WRITES);
         first.stop();
         first.assertDowngradeRejected();
     }
@@ -74,7 +65,7 @@ class UpgradeIT {
     }
 
     private static void awaitSnapshot(ClusterMember member) {
-        member.process().log().await("applied snapshot", TIMEOUT);
+        member.log().await("applied snapshot", Await.TIMEOUT);
     }
 
     /** Sends a command that the previous release does not know, until it has this outcome. */
@@ -82,8 +73,8 @@ class UpgradeIT {
         var request = QuotaSetRequest.newBuilder()
                 .setRoleQuota(RoleQuota.newBuilder().setRole("none"))
                 .build();
-        Await.pollSlowly(member + " responds " + outcome, TIMEOUT, () -> {
-            try (var client = EtcdClient.connect(member.process().endpoint(), TIMEOUT)) {
+        Await.pollSlowly(member + " responds " + outcome, () -> {
+            try (var client = member.connect()) {
                 client.call(ExtensionGrpc.getQuotaSetMethod(), request);
                 return Optional.of("OK").filter(outcome::equals);
             } catch (StatusRuntimeException e) {

@@ -6,10 +6,8 @@ import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated
-@Tag("slow")
+@Tag("fault")
 class WalCorruptedIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
@@ -18,7 +16,7 @@ class WalCorruptedIT {
     @Test
     void bitFlippedInFollowerWal_isDetectedAndRepaired() {
         Load load = cluster.start(3).load().awaitWrites(300);
-        ClusterMember corrupted = cluster.followers().get(0);
+        ClusterMember corrupted = cluster.follower();
         corrupted.kill();
         corrupted.flipBitInWal();
         corrupted.restartAndAssertWalCorruptionRepaired();

@@ -4,15 +4,12 @@ import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.cluster.SmallDiskContent;
 import io.actd.multijvm.load.Load;
-import org.junit.jupiter.api.Order;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Order(Integer.MAX_VALUE) // needs processes of its own
 @Tag("soak")
-@Isolated
 class WalDiskFullIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
@@ -22,15 +19,15 @@ class WalDiskFullIT {
     void followerWalDiskFull_exitsWithReasonWhileWritesContinue() {
         Load load = cluster.onDisksOf(768, SmallDiskContent.LOG)
                 .start(3, "--disk-reserve-bytes=0")
-                .load();
-        ClusterMember full = cluster.followers().get(0);
+                .lightLoad(Duration.ZERO);
+        ClusterMember full = cluster.follower();
         full.stop();
-        cluster.fillDisk(full, 1);
+        full.fillDisk(1);
         full.restart();
         load.sendBurst(15, 600, 128 << 10); // more than its segment of 64 MiB can hold
         full.awaitExitOnFullDisk();
         load.awaitWrites(300);
-        cluster.freeDisk(full);
+        full.freeDisk();
         full.restart();
         load.awaitWrites(200);
     }

@@ -6,10 +6,8 @@ import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated
-@Tag("soak")
+@Tag("fault")
 class WatchStormIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
@@ -19,7 +17,7 @@ class WatchStormIT {
     void followerPausedAndLeaderKilled_hundredWatchesMatchTheLog() {
         Load load = cluster.start(3).load().watchStorm(99).awaitWrites(300);
         for (int i = 0; i < FaultCluster.times(1); i++) {
-            ClusterMember slow = cluster.followers().get(0);
+            ClusterMember slow = cluster.follower();
             slow.pause();
             load.awaitWrites(300);
             slow.resume();

@@ -2,33 +2,76 @@ package io.actd.multijvm.fault;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.client.WatchStreamClient;
+import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
-import io.actd.multijvm.load.ManyWatchers;
-import java.time.Duration;
-import java.util.List;
-import org.junit.jupiter.api.Order;
+import io.actd.protocol.api.WatchCreateRequest;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Order(Integer.MAX_VALUE) // needs processes of its own
-@Tag("soak")
-@Isolated
+@Tag("fault")
 class WatchersIT {
+    private static final int STREAMS = 1_000;
+    private static final int WATCHES_PER_STREAM = 10;
+    private static final int KEYS = 100;
+    private static final int VERSIONS = 10;
+    private static final String VALUE = "v".repeat(2_000);
+
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
 
     // track record W12
     @Test
     void thousandOfTenThousandWatchersStall_allSeeEveryEventOnce() {
-        cluster.dedicated().start(3);
-        try (ManyWatchers watchers = new ManyWatchers(cluster.members(), 10_000, 1_000)) {
-            watchers.putFor(Duration.ofSeconds(2));
-            watchers.stopReading();
-            watchers.putFor(Duration.ofSeconds(10));
-            watchers.resumeReading();
-            assertEquals(List.of(), watchers.problems());
+        var connections =
+                cluster.start(3).members().stream().map(ClusterMember::connect).toList();
+        try (var stalledConnection = cluster.follower().connect()) {
+            var reading = IntStream.range(STREAMS / 10, STREAMS)
+                    .mapToObj(i -> watch(connections.get(i % 3), i))
+                    .toList();
+            var stalled = IntStream.range(0, STREAMS / 10)
+                    .mapToObj(i -> watch(stalledConnection, i))
+                    .toList();
+
+            stalled.forEach(watch -> watch.stream().stall());
+            for (int i = 0; i < KEYS * VERSIONS; i++) {
+                var key = "key" + i % KEYS;
+                Await.retry("a put", () -> connections.getFirst().put(key, VALUE));
+            }
+            reading.forEach(WatchersIT::assertSeesEveryVersion);
+
+            stalled.forEach(watch -> watch.stream().resume());
+            stalled.forEach(WatchersIT::assertSeesEveryVersion);
+        } finally {
+            connections.forEach(EtcdClient::close);
+        }
+    }
+
+    private static WatchStreamClient watch(EtcdClient connection, int stream) {
+        var watch = connection.watch();
+        for (int i = 0; i < WATCHES_PER_STREAM; i++) {
+            var key = "key" + (stream * WATCHES_PER_STREAM + i) % KEYS;
+            watch.create(WatchCreateRequest.newBuilder()
+                    .setKey(EtcdClient.bytes(key))
+                    .build());
+        }
+        watch.stream().await(WATCHES_PER_STREAM - 1);
+        return watch;
+    }
+
+    /** A put that was repeated after an election may have added a version. */
+    private static void assertSeesEveryVersion(WatchStreamClient watch) {
+        for (int id : IntStream.range(0, WATCHES_PER_STREAM).toArray()) {
+            Await.count("events", VERSIONS, () -> watch.events(id).size());
+            var versions = watch.events(id).stream()
+                    .map(event -> event.getKv().getVersion())
+                    .toList();
+            assertEquals(LongStream.rangeClosed(1, versions.size()).boxed().toList(), versions);
         }
     }
 }

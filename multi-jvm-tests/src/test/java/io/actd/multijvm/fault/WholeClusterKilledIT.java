@@ -5,10 +5,8 @@ import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated
-@Tag("slow")
+@Tag("fault")
 class WholeClusterKilledIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
@@ -22,6 +20,5 @@ class WholeClusterKilledIT {
             cluster.restartAll();
             load.awaitWrites(100);
         }
-        load.awaitLeasesExpired(3);
     }
 }

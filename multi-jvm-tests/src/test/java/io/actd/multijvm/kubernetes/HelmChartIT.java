@@ -24,12 +24,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The chart with Helm 4.2 and kube-apiserver 1.34.3, which keeps its objects in actd. The pods are {@link LocalPod}s. */
-@Isolated // runs six JVMs, kube-apiserver and Prometheus at once
 @Tag("slow")
 class HelmChartIT {
     @RegisterExtension

@@ -168,7 +168,7 @@ final class LocalPod {
 
     /** Waits for exit status 0, and returns the output. */
     String awaitSuccess() {
-        Await.until(pod.at("/metadata/name") + " has completed", Tools.TIMEOUT, () -> !process.isAlive());
+        Await.until(pod.at("/metadata/name") + " has completed", () -> !process.isAlive());
         var output = String.join("\n", process.log().all());
         assertEquals(0, process.awaitExit(), output);
         return output;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.yaml.snakeyaml.Yaml;
 
 /** Compares the Decode method with kubectl, for every object that a real kube-apiserver has stored. */
-@Tag("slow")
+@Tag("soak")
 class StoredObjectsIT {
     private static final String ENCRYPTED = "/registry/podtemplates/default/encrypted";
 
@@ -83,7 +83,6 @@ class StoredObjectsIT {
         api.kubectl("wait", "--for=condition=established", "--timeout=2m", "crd", "--all");
         Await.until(
                 "discovery lists widgets",
-                Tools.TIMEOUT,
                 () -> api.run("kubectl", "", "get", "widgets").exitCode() == 0);
         api.create("""
                 apiVersion: example.invalid/v1

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Message;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;
@@ -20,18 +21,16 @@ import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
-import java.time.Duration;
 
 /** A client that needs disk space for two keys and a lease, to test a nearly full disk (spec MT-3, MT-4, MT-7). */
 public final class DiskSpaceClient implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long LEASE = 7;
     private static final long TTL_SECONDS = 600;
 
     private final EtcdClient client;
 
     /** Connects to that server. */
-    public DiskSpaceClient(ServerEndpoint server) {
+    public DiskSpaceClient(ClusterMember server) {
         client = server.connect();
     }
 
@@ -69,7 +68,7 @@ public final class DiskSpaceClient implements AutoCloseable {
 
     /** Makes an idempotent call, and retries while the server is unavailable. */
     private <Q extends Message, R extends Message> R callWithRetries(MethodDescriptor<Q, R> method, Q request) {
-        return Await.retry(method.getFullMethodName(), TIMEOUT, () -> client.call(method, request));
+        return Await.retry(method.getFullMethodName(), () -> client.call(method, request));
     }
 
     /** Checks that the data of {@link #writeData} exists: a key can be read and the lease can be kept alive. */

@@ -6,9 +6,7 @@ import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.TxnRequest;
-import io.actd.protocol.mvcc.Event;
 import io.actd.testkit.check.Operation;
-import io.actd.testkit.check.UnavailabilityDetector;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
@@ -36,12 +34,9 @@ public final class HistoryRecorder {
             EtcdError.UNDO_CONFLICT.text());
 
     private final List<Operation> operations = new ArrayList<>(); // guarded by this
-    private final List<Long> writesDone = new ArrayList<>(); // guarded by this; times, ascending
-    private final List<Event> earlierLog = new ArrayList<>(); // guarded by this
     private final Set<Long> mayExpire = ConcurrentHashMap.newKeySet();
     private final AtomicInteger clients = new AtomicInteger();
-    private int earlierOperationCount; // guarded by this; number of their operations
-    private long markNanos; // guarded by this
+    private long markNanos = System.nanoTime(); // guarded by this
     private int writesSinceMark; // guarded by this
 
     /** Makes the call and records it. */
@@ -49,17 +44,11 @@ public final class HistoryRecorder {
         long begin = System.nanoTime();
         try {
             Message response = call.get();
-            onResponse(client, server, request, begin, response);
+            add(new Operation(client, server, request, begin, System.nanoTime(), new Operation.Success(response)));
             return CallOutcome.SUCCEEDED;
         } catch (StatusRuntimeException e) {
             return onFailure(client, server, request, begin, e.getStatus());
         }
-    }
-
-    /** Records a response that has just arrived. */
-    void onResponse(int client, String server, Message request, long begin, Message response) {
-        long end = System.nanoTime();
-        add(new Operation(client, server, request, begin, end, new Operation.Success(response)));
     }
 
     /**
@@ -85,11 +74,10 @@ public final class HistoryRecorder {
 
     private synchronized void add(Operation operation) {
         operations.add(operation);
-        if (operation.outcome() instanceof Operation.Success && isWrite(operation)) {
-            writesDone.add(System.nanoTime());
-            if (operation.callNanos() >= markNanos) {
-                writesSinceMark++;
-            }
+        if (operation.outcome() instanceof Operation.Success
+                && isWrite(operation)
+                && operation.callNanos() >= markNanos) {
+            writesSinceMark++;
         }
     }
 
@@ -126,38 +114,11 @@ public final class HistoryRecorder {
         return Set.copyOf(mayExpire);
     }
 
-    /** Finishes a test without violations: keeps its writes for the next test and drops its reads. */
-    public synchronized void finishTest(List<Event> log) {
-        earlierLog.clear();
-        earlierLog.addAll(log);
-        operations.removeIf(operation -> operation.request() instanceof RangeRequest);
-        earlierOperationCount = operations.size();
-    }
-
-    /** The newest revision of earlier tests. The watches of this test start after it. */
-    synchronized long logged() {
-        return earlierLog.isEmpty()
-                ? 1
-                : earlierLog.get(earlierLog.size() - 1).getKv().getModRevision();
-    }
-
-    /** The event log of earlier tests and this one. */
-    synchronized List<Event> log(List<Event> ofThisTest) {
-        List<Event> log = new ArrayList<>(earlierLog);
-        log.addAll(ofThisTest);
-        return log;
-    }
-
-    /** The number of operations of this test with a known outcome, which can therefore be checked. */
+    /** The number of operations with a known outcome, which can therefore be checked. */
     public synchronized int count() {
-        return (int) ofThisTest().stream()
+        return (int) operations.stream()
                 .filter(operation -> !(operation.outcome() instanceof Operation.Unknown))
                 .count();
-    }
-
-    /** The operations of this test. */
-    synchronized List<Operation> ofThisTest() {
-        return List.copyOf(operations.subList(earlierOperationCount, operations.size()));
     }
 
     /** The newest revision in any response. */
@@ -181,25 +142,7 @@ public final class HistoryRecorder {
         return writesSinceMark;
     }
 
-    /** The 99th percentile of the latency of acknowledged writes that began after the mark, in milliseconds. */
-    synchronized double p99SinceMark() {
-        double[] millis = ofThisTest().stream()
-                .filter(operation -> operation.callNanos() >= markNanos)
-                .filter(operation -> operation.outcome() instanceof Operation.Success)
-                .filter(HistoryRecorder::isWrite)
-                .mapToDouble(operation -> (operation.returnNanos() - operation.callNanos()) / 1e6)
-                .sorted()
-                .toArray();
-        return millis.length == 0 ? 0 : millis[millis.length * 99 / 100];
-    }
-
     synchronized List<Operation> operations() {
         return List.copyOf(operations);
-    }
-
-    /** The longest time within these bounds in which no write was acknowledged. */
-    synchronized long longestWriteGapNanos(long from, long to) {
-        return UnavailabilityDetector.longest(
-                writesDone.stream().mapToLong(Long::longValue).toArray(), from, to);
     }
 }

@@ -1,134 +1,85 @@
 package io.actd.multijvm.load;
 
-import io.actd.multijvm.server.ServerUnderTest;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.server.ServerProcess;
 import io.actd.protocol.mvcc.Event;
-import io.actd.protocol.mvcc.KeyValue;
+import io.actd.testkit.check.ExpiringPuts;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.KeyRange;
 import io.actd.testkit.check.KvHash;
-import io.actd.testkit.check.LeaseExpiryChecker;
+import io.actd.testkit.check.LeaseChecker;
+import io.actd.testkit.check.LeaseHistory;
 import io.actd.testkit.check.MvccModel;
-import io.actd.testkit.check.Operation;
 import io.actd.testkit.check.QuotaChecker;
 import io.actd.testkit.check.RevisionOrderChecker;
 import io.actd.testkit.check.WindowedLinearizabilityChecker;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Runs all checkers on the history that the clients of a fault test recorded. */
 public final class HistoryVerifier {
-    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
-
-    /**
-     * The delay allowed for a lease's expiry: an election timeout, plus a second for a busy host.
-     */
-    private static final Duration GRACE = Duration.ofMillis(Integer.getInteger("faults.grace", 2_000));
-
     private static final int WINDOW_OPERATIONS = 20;
     private static final int MAX_WINDOWS = 1_000;
 
+    private final Load load;
     private final History history;
     private final MvccModel model;
-    private final List<String> problems = new ArrayList<>();
-    private final String summary;
-    private final int leaderChanges;
-    private final int windows;
+    private final List<LeaseHistory> leases;
     private final long compacted;
 
-    private HistoryVerifier(Load load, History history) {
-        this.history = history;
+    /** Stops the load. All members must be running. */
+    public HistoryVerifier(Load load) {
+        var recorded = load.finish();
+        this.load = load;
+        this.history = ExpiringPuts.resolve(recorded);
         this.model = replay(history.log());
-        RevisionOrderChecker.check(history).forEach(violation -> problems.add(violation.toString()));
-        WindowedLinearizabilityChecker.Result search =
-                WindowedLinearizabilityChecker.sample(history, WINDOW_OPERATIONS, MAX_WINDOWS);
-        this.windows = search.windows();
-        problems.addAll(search.failures());
-        QuotaChecker.check(history.log(), load.usages()).forEach(violation -> problems.add(violation.toString()));
-        problems.addAll(load.leases().violations(history));
-        problems.addAll(load.problemsOfJetcd(history.log()));
-        LeaseExpiryChecker.Result lateness =
-                load.leases().checkLateness(history, ELECTION_TIMEOUT, GRACE.plus(load.leaseDelay()), load.endNanos());
-        // etcd 3.4 resets the TTL of every lease at each election (spec L-6).
-        if (ServerUnderTest.underTest() == ServerUnderTest.ACTD) {
-            lateness.violations().forEach(violation -> problems.add(violation.toString()));
-        }
-        this.leaderChanges = lateness.leaderChanges();
+        this.leases = Stream.concat(
+                        load.leases().histories(), ExpiringPuts.leases(recorded.operations(), recorded.log()).stream())
+                .toList();
         this.compacted = load.recorder().compacted();
-        List<Operation> operations = load.recorder().ofThisTest();
-        long unknown = operations.stream()
-                .filter(operation -> operation.outcome() instanceof Operation.Unknown)
-                .count();
-        long begin = operations.stream().mapToLong(Operation::callNanos).min().orElse(0);
-        this.summary =
-                "%d operations, %d without response, %d revisions, compacted to %d, %d ms without a write, %d leases expired, %d ms overdue, checked in %d ms"
-                        .formatted(
-                                operations.size(),
-                                unknown,
-                                lastRevision(),
-                                compacted,
-                                load.recorder().longestWriteGapNanos(begin, load.endNanos()) / 1_000_000,
-                                load.leases().expiredCount(),
-                                lateness.maxDelayNanos() / 1_000_000,
-                                (System.nanoTime() - load.endNanos()) / 1_000_000);
     }
 
-    /** Stops the load and checks its history. */
-    public static HistoryVerifier verify(Load load) {
-        return new HistoryVerifier(load, load.finish());
-    }
-
-    /** Describes each violation; empty if there was none. */
+    /** Describes each violation of a guarantee. */
     public List<String> problems() {
-        return List.copyOf(problems);
+        return Stream.of(
+                        RevisionOrderChecker.check(history),
+                        WindowedLinearizabilityChecker.sample(history, WINDOW_OPERATIONS, MAX_WINDOWS)
+                                .failures(),
+                        QuotaChecker.check(history.log(), load.usages()),
+                        LeaseChecker.check(history, leases, 1))
+                .flatMap(List::stream)
+                .map(Object::toString)
+                .toList();
     }
 
-    /** The number of leader changes during the lifetimes of expired leases. */
-    public int leaderChanges() {
-        return leaderChanges;
-    }
-
-    /** The number of windows of the history that {@link WindowedLinearizabilityChecker} has checked. */
-    public int windows() {
-        return windows;
-    }
-
-    /** The numbers of operations, revisions, leases and so on, for the log. */
-    public String summary() {
-        return summary;
-    }
-
-    /** The newest revision, at which all members must agree. */
-    public long lastRevision() {
-        List<Event> log = history.log();
-        return log.isEmpty() ? 1 : log.get(log.size() - 1).getKv().getModRevision();
-    }
-
-    /** The correct HashKV at {@link #lastRevision} (spec MT-15). */
-    public int hash() {
-        return KvHash.of(model, compacted);
-    }
-
-    /** The compacted revision; -1 if there was no compaction. */
-    public long compacted() {
-        return compacted;
-    }
-
-    /** All key-values at {@link #lastRevision}. */
-    public List<KeyValue> keyValues() {
-        return model.keyValues(KeyRange.ZERO, KeyRange.ZERO, lastRevision());
-    }
-
-    /** Every event since revision 2. */
-    public List<Event> log() {
-        return history.log();
-    }
-
-    /** The events after the compacted revision. */
-    public List<Event> logAfterCompaction() {
-        return history.log().stream()
+    /** Asserts that the member has the keys, the hash (spec MT-15) and the events that follow from what the clients saw. */
+    public void assertStoredBy(ServerProcess member) {
+        long revision = model.revision();
+        var events = history.log().stream()
                 .filter(event -> event.getKv().getModRevision() > compacted)
                 .toList();
+        try (var client = member.connect();
+                var watch = client.watch()) {
+            var all = Await.retry("a read at " + member, () -> client.all(revision));
+            assertEquals(
+                    model.keyValues(KeyRange.ZERO, KeyRange.ZERO, revision), all.getKvsList(), "keys of " + member);
+            var hash = Await.retry("the hash of " + member, () -> client.hashKv(revision));
+            assertEquals(KvHash.of(model, compacted), hash.getHash(), "hash of " + member);
+            watch.createForAll(Math.max(1, compacted + 1));
+            Await.count(
+                    "events at " + member, events.size(), () -> watch.events(0).size());
+            assertEquals(events, watch.events(0).subList(0, events.size()), "events of " + member);
+        }
+    }
+
+    /** The size of the history, for the log. */
+    public String summary() {
+        int operations = history.operations().size();
+        return "%d operations, %d without a response, %d revisions, %d leases"
+                .formatted(operations, operations - load.recorder().count(), model.revision(), leases.size());
     }
 
     private static MvccModel replay(List<Event> log) {

@@ -30,7 +30,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Set;
@@ -46,7 +45,6 @@ public final class LargeRequests {
 
     private static final ByteString VALUE = ByteString.copyFrom(new byte[1_400_000]);
     private static final int TXN_OPS = 128;
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     /** Errors by which a member protects itself, or which follow from overload and from the requests of other clients. */
     private static final Set<Status.Code> EXPECTED = Set.of(
             Status.Code.RESOURCE_EXHAUSTED,
@@ -188,7 +186,7 @@ public final class LargeRequests {
     public void fillValues() {
         for (int i = 0; i < VALUES; i++) {
             var put = put(key(i)).setValue(VALUE).build();
-            Await.retry("a large put", TIMEOUT, () -> client.call(KVGrpc.getPutMethod(), put));
+            Await.retry("a large put", () -> client.call(KVGrpc.getPutMethod(), put));
         }
     }
 
@@ -216,7 +214,7 @@ public final class LargeRequests {
 
     private void revokeManyKeys() {
         var grant = LeaseGrantRequest.newBuilder().setTTL(3600).build();
-        long lease = Await.retry("a lease", TIMEOUT, () -> client.call(LeaseGrpc.getLeaseGrantMethod(), grant))
+        long lease = Await.retry("a lease", () -> client.call(LeaseGrpc.getLeaseGrantMethod(), grant))
                 .getID();
         var suffix = "k".repeat(random.nextInt(100));
         send(200, n -> txn(

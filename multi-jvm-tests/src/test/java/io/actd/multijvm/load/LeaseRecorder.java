@@ -1,58 +1,51 @@
 package io.actd.multijvm.load;
 
-import com.google.protobuf.ByteString;
 import io.actd.protocol.mvcc.Event;
-import io.actd.testkit.check.History;
-import io.actd.testkit.check.LeaseChecker;
-import io.actd.testkit.check.LeaseExpiryChecker;
 import io.actd.testkit.check.LeaseHistory;
-import java.time.Duration;
+import io.actd.testkit.check.LeaseHistory.Renewal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Records for every lease of a fault test how it was renewed, and when a watch showed that its key was deleted. */
 final class LeaseRecorder {
     private static final String PREFIX = "lease/";
 
-    private final Map<Long, LeaseObservations> observationsByLease = new ConcurrentHashMap<>();
-    private final Map<Long, Long> deletedNanos = new ConcurrentHashMap<>();
-    private final List<LeaseHistory> implicit = new CopyOnWriteArrayList<>();
+    /** What the holder of one lease has observed. Only the holder's thread changes it. */
+    static final class Lease {
+        final long id;
+        final int ttlSeconds;
+        final List<Renewal> renewals = new ArrayList<>();
+        long notFoundNanos = LeaseHistory.NEVER;
 
-    /** The key that lives as long as the lease. */
-    static ByteString key(long lease) {
-        return ByteString.copyFromUtf8(PREFIX + lease);
-    }
-
-    void record(LeaseObservations observations) {
-        observationsByLease.put(observations.lease(), observations);
-    }
-
-    /** Adds the leases of puts with a TTL to those that are checked. */
-    void addImplicit(List<LeaseHistory> leases) {
-        implicit.addAll(leases);
-    }
-
-    /** The newest record of a lease. */
-    LeaseObservations observationsOf(long lease) {
-        LeaseObservations observations = observationsByLease.get(lease);
-        if (observations == null) {
-            throw new IllegalArgumentException("never granted: " + lease);
+        Lease(long id, int ttlSeconds) {
+            this.id = id;
+            this.ttlSeconds = ttlSeconds;
         }
-        return observations;
+
+        /** The key that lives as long as the lease. */
+        String key() {
+            return PREFIX + id;
+        }
+    }
+
+    private final Queue<Lease> granted = new ConcurrentLinkedQueue<>();
+    private final Map<String, Long> deletedNanos = new ConcurrentHashMap<>();
+
+    void add(Lease lease) {
+        granted.add(lease);
     }
 
     /** Every watch reports every event here. For each deletion the first report counts. */
     void onEvent(Event event) {
         String key = event.getKv().getKey().toStringUtf8();
-        if (event.getType() == Event.EventType.DELETE && key.startsWith(PREFIX)) {
-            long lease = Long.parseLong(key.substring(PREFIX.length()));
-            if (observationsByLease.containsKey(lease)) { // the lease is from this test
-                deletedNanos.merge(lease, System.nanoTime(), Math::min);
-            }
-        }
+        if (event.getType() == Event.EventType.DELETE && key.startsWith(PREFIX))
+            deletedNanos.merge(key, System.nanoTime(), Math::min);
     }
 
     /** The number of leases whose key was deleted. */
@@ -60,30 +53,16 @@ final class LeaseRecorder {
         return deletedNanos.size();
     }
 
-    /**
-     * Describes each lease that expired too early, was renewed after its expiry, or left a key behind (spec L-2, L-4,
-     * L-5).
-     */
-    List<String> violations(History history) {
-        return LeaseChecker.check(history, histories(), 1).stream()
-                .map(Object::toString)
-                .toList();
-    }
-
-    /**
-     * Finds the leases that expired too late.
-     *
-     * @param election the time that a new leader adds to the full TTL
-     * @param grace the time that a leader may take to revoke an expired lease
-     */
-    LeaseExpiryChecker.Result checkLateness(History history, Duration election, Duration grace, long nowNanos) {
-        return LeaseExpiryChecker.check(history, histories(), election, grace, nowNanos);
-    }
-
-    private List<LeaseHistory> histories() {
-        var granted = observationsByLease.values().stream()
-                .map(observations ->
-                        observations.toHistory(deletedNanos.getOrDefault(observations.lease(), LeaseHistory.NEVER)));
-        return Stream.concat(granted, implicit.stream()).toList();
+    /** Returns the leases in the form that the checker uses. All holders must have stopped. */
+    Stream<LeaseHistory> histories() {
+        return granted.stream()
+                .map(lease -> new LeaseHistory(
+                        lease.id,
+                        lease.key(),
+                        TimeUnit.SECONDS.toNanos(lease.ttlSeconds),
+                        lease.renewals,
+                        false,
+                        lease.notFoundNanos,
+                        deletedNanos.getOrDefault(lease.key(), LeaseHistory.NEVER)));
     }
 }

@@ -3,14 +3,10 @@ package io.actd.multijvm.load;
 import com.google.protobuf.Message;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.protocol.RequestId;
-import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;
-import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.QuotaListRequest;
-import io.actd.protocol.extension.UndoRequest;
 import io.actd.testkit.check.Operation;
 import io.actd.testkit.check.QuotaChecker;
 import io.actd.testkit.check.QuotaWorkload;
@@ -36,9 +32,6 @@ final class QuotaWriter {
     private static final int MAX_ATTEMPTS = 30;
     /** One response in this many is ignored, as if it were lost. */
     private static final int RESPONSES_PER_LOSS = 10;
-
-    private static final Metadata.Key<String> REQUEST_ID =
-            Metadata.Key.of(RequestId.HEADER, Metadata.ASCII_STRING_MARSHALLER);
 
     private final RecordingClient client;
     private final SplittableRandom random;
@@ -82,11 +75,13 @@ final class QuotaWriter {
 
     private Message callWithRetries(Message request) {
         var headers = new Metadata();
-        headers.put(REQUEST_ID, System.currentTimeMillis() + "-" + client.number() + "." + requestIds++);
+        headers.put(
+                RecordingClient.header(RequestId.HEADER),
+                System.currentTimeMillis() + "-" + client.number() + "." + requestIds++);
         boolean applied = false;
         for (int attempt = 0; attempt < MAX_ATTEMPTS && !stopped.getAsBoolean(); attempt++) {
             try {
-                var response = call(request, headers);
+                var response = RecordingClient.send(client.connection(), request, headers);
                 if (request instanceof RangeRequest || random.nextInt(RESPONSES_PER_LOSS) > 0) {
                     if (applied) repeated.incrementAndGet();
                     workload.onResponse(response);
@@ -102,17 +97,6 @@ final class QuotaWriter {
             client.failOver();
         }
         throw Status.UNKNOWN.asRuntimeException();
-    }
-
-    private Message call(Message request, Metadata headers) {
-        var connection = client.connection();
-        return switch (request) {
-            case RangeRequest range -> connection.call(KVGrpc.getRangeMethod(), range);
-            case PutRequest put -> connection.call(KVGrpc.getPutMethod(), put, headers);
-            case DeleteRangeRequest delete -> connection.call(KVGrpc.getDeleteRangeMethod(), delete, headers);
-            case TxnRequest txn -> connection.call(KVGrpc.getTxnMethod(), txn, headers);
-            default -> connection.call(ExtensionGrpc.getUndoMethod(), (UndoRequest) request, headers);
-        };
     }
 
     Stream<QuotaChecker.Reading> readings() {

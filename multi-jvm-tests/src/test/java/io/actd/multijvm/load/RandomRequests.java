@@ -32,6 +32,10 @@ final class RandomRequests {
         this.random = random;
     }
 
+    int client() {
+        return client;
+    }
+
     /** A random number from 0 up to but not including {@code limit}. */
     int choose(int limit) {
         return random.nextInt(limit);
@@ -49,6 +53,11 @@ final class RandomRequests {
     /** A lease to which several clients attach keys; it may not exist. */
     private long sharedLease() {
         return 1L + random.nextInt(SHARED_LEASES);
+    }
+
+    /** Returns whether the lease is one of those that clients share, which live longer than any test. */
+    static boolean isShared(long lease) {
+        return lease >= 1 && lease <= SHARED_LEASES;
     }
 
     LeaseRevokeRequest revoke() {

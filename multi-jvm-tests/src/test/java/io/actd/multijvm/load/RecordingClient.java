@@ -2,12 +2,21 @@ package io.actd.multijvm.load;
 
 import com.google.protobuf.Message;
 import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.extension.UndoRequest;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,17 +27,19 @@ import org.jspecify.annotations.Nullable;
  * <p>A client with a single server reconnects to that server.
  */
 final class RecordingClient implements AutoCloseable {
+    /** A short deadline lets the client leave a member that is cut off. A call that exceeds it has an unknown outcome. */
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
 
     private final int number;
-    private final List<ServerEndpoint> servers;
+    private final List<ClusterMember> servers;
     private final HistoryRecorder recorder;
     private int at;
     private int failures; // since the last known outcome
     private @Nullable EtcdClient connection;
     private String identity = "";
 
-    RecordingClient(int number, List<ServerEndpoint> servers, int first, HistoryRecorder recorder) {
-        this.number = number;
+    RecordingClient(List<ClusterMember> servers, int first, HistoryRecorder recorder) {
+        this.number = recorder.nextClient();
         this.servers = servers;
         this.at = first % servers.size();
         this.recorder = recorder;
@@ -42,27 +53,26 @@ final class RecordingClient implements AutoCloseable {
         return recorder;
     }
 
-    /** Repeats the step until stopped. The step returns whether the connection is still usable. */
-    void repeat(BooleanSupplier step, BooleanSupplier stopped) {
-        try (this) {
-            while (!stopped.getAsBoolean()) {
-                if (!step.getAsBoolean()) {
-                    failOver();
-                }
-            }
-        }
+    /** Sends the request and records the call. */
+    CallOutcome call(Message request) {
+        return record(request, () -> send(connection(), request, new Metadata()));
     }
 
-    /** Makes the call and records it. */
-    <Q extends Message, R extends Message> CallOutcome call(MethodDescriptor<Q, R> method, Q request) {
-        return call(method, request, new Metadata());
+    /** Sends any request of the load with these headers, and does not record it. */
+    static Message send(EtcdClient connection, Message request, Metadata headers) {
+        return switch (request) {
+            case RangeRequest range -> connection.call(KVGrpc.getRangeMethod(), range, headers);
+            case PutRequest put -> connection.call(KVGrpc.getPutMethod(), put, headers);
+            case DeleteRangeRequest delete -> connection.call(KVGrpc.getDeleteRangeMethod(), delete, headers);
+            case TxnRequest txn -> connection.call(KVGrpc.getTxnMethod(), txn, headers);
+            case CompactionRequest compaction -> connection.call(KVGrpc.getCompactMethod(), compaction, headers);
+            case LeaseRevokeRequest revoke -> connection.call(LeaseGrpc.getLeaseRevokeMethod(), revoke, headers);
+            default -> connection.call(ExtensionGrpc.getUndoMethod(), (UndoRequest) request, headers);
+        };
     }
 
-    /** Makes the call with this metadata and records it. */
-    <Q extends Message, R extends Message> CallOutcome call(
-            MethodDescriptor<Q, R> method, Q request, Metadata headers) {
-        var connection = connection();
-        return record(request, () -> connection.call(method, request, headers));
+    static Metadata.Key<String> header(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
     }
 
     /** Records what the supplier does as one call. */
@@ -76,8 +86,8 @@ final class RecordingClient implements AutoCloseable {
     EtcdClient connection() {
         EtcdClient open = connection;
         if (open == null) {
-            ServerEndpoint server = servers.get(at);
-            open = server.connect();
+            ClusterMember server = servers.get(at);
+            open = EtcdClient.connect(server.config().clientUrl(), CALL_TIMEOUT);
             identity = server.identity();
             connection = open;
         }

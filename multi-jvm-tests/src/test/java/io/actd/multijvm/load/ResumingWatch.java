@@ -2,6 +2,7 @@ package io.actd.multijvm.load;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchCreateRequest.FilterType;
 import io.actd.protocol.api.WatchGrpc;
@@ -27,10 +28,9 @@ import java.util.function.Consumer;
  * the next events are compacted, it resumes at the compacted revision.
  */
 final class ResumingWatch {
-
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    private final List<? extends ServerEndpoint> servers;
+    private final List<ClusterMember> servers;
     private final WatchCreateRequest wanted;
     private final Consumer<Event> onEvent;
     private final List<Attempt> attempts = new ArrayList<>(); // guarded by itself
@@ -41,7 +41,7 @@ final class ResumingWatch {
      *
      * @param wanted the request, which must have a start revision
      */
-    ResumingWatch(List<? extends ServerEndpoint> servers, WatchCreateRequest wanted, Consumer<Event> onEvent) {
+    ResumingWatch(List<ClusterMember> servers, WatchCreateRequest wanted, Consumer<Event> onEvent) {
         this.servers = servers;
         this.wanted = wanted;
         this.lastRevision = wanted.getStartRevision() - 1;
@@ -70,7 +70,7 @@ final class ResumingWatch {
     }
 
     /** Waits until it has seen every event of this log that matches its request. */
-    void awaitAllOf(List<Event> log, Duration timeout) {
+    void awaitAllOf(List<Event> log) {
         long last = log.stream()
                 .filter(event -> KeyRange.contains(
                         wanted.getKey(), wanted.getRangeEnd(), event.getKv().getKey()))
@@ -80,8 +80,7 @@ final class ResumingWatch {
                 .orElse(1);
         Await.until(
                 "revision " + last + " on a watch of " + wanted.getKey().toStringUtf8() + " at "
-                        + servers.stream().map(ServerEndpoint::identity).toList(),
-                timeout,
+                        + servers.stream().map(ClusterMember::identity).toList(),
                 () -> lastRevision >= last);
     }
 

@@ -1,11 +1,11 @@
 package io.actd.multijvm.load;
 
 import io.actd.multijvm.client.Await;
+import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.mvcc.Event;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.KeyRange;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,16 +16,14 @@ import java.util.function.Consumer;
  * compacted.
  */
 final class WatchLoad {
-    private final long afterRevision;
     private final Consumer<Event> onEvent;
     private final List<ResumingWatch> watches = new CopyOnWriteArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean logStopped;
     private volatile boolean othersStopped;
 
-    /** The watches begin after this revision. The consumer gets each event from each watch. */
-    WatchLoad(long afterRevision, Consumer<Event> onEvent) {
-        this.afterRevision = afterRevision;
+    /** The consumer gets each event from each watch. */
+    WatchLoad(Consumer<Event> onEvent) {
         this.onEvent = onEvent;
     }
 
@@ -34,10 +32,9 @@ final class WatchLoad {
     }
 
     /** Starts a watch, which fails over to its next server when its connection breaks. */
-    void add(List<ServerEndpoint> at, WatchCreateRequest.Builder wanted) {
+    void add(List<ClusterMember> at, WatchCreateRequest.Builder wanted) {
         boolean isLog = watches.isEmpty();
-        ResumingWatch watch =
-                new ResumingWatch(at, wanted.setStartRevision(afterRevision + 1).build(), onEvent);
+        ResumingWatch watch = new ResumingWatch(at, wanted.setStartRevision(2).build(), onEvent);
         watches.add(watch);
         threads.add(Thread.ofVirtual().start(() -> watch.run(() -> isLog ? logStopped : othersStopped)));
     }
@@ -57,23 +54,23 @@ final class WatchLoad {
     }
 
     /** Waits until each watch has seen all its events up to this revision. */
-    void awaitAll(long revision, Duration timeout) {
-        awaitLog(revision, timeout);
+    void awaitAll(long revision) {
+        awaitLog(revision);
         List<Event> log = events();
-        watches.forEach(watch -> watch.awaitAllOf(log, timeout));
+        watches.forEach(watch -> watch.awaitAllOf(log));
     }
 
-    private void awaitLog(long revision, Duration timeout) {
-        Await.until("revision " + revision + " in the log", timeout, () -> seen() >= revision);
+    private void awaitLog(long revision) {
+        Await.until("revision " + revision + " in the log", () -> seen() >= revision);
     }
 
-    /** Stops all watches, the log last: it must reach the given revision and that of every other watch. */
-    void stop(long minRevision, Duration timeout) {
+    /** Stops all watches, the log last, because it must reach the revision of every other watch. */
+    void stop() {
         othersStopped = true;
-        threads.subList(1, threads.size()).forEach(thread -> Load.join(thread, timeout));
-        awaitLog(watches.stream().mapToLong(ResumingWatch::lastRevision).reduce(minRevision, Math::max), timeout);
+        threads.subList(1, threads.size()).forEach(thread -> Load.join(thread));
+        awaitLog(watches.stream().mapToLong(ResumingWatch::lastRevision).max().orElseThrow());
         logStopped = true;
-        Load.join(threads.get(0), timeout);
+        Load.join(threads.get(0));
     }
 
     /** Stops all watches without waiting for them. */

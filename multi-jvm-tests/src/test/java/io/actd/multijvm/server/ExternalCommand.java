@@ -1,19 +1,17 @@
 package io.actd.multijvm.server;
 
+import io.actd.multijvm.client.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Runs an external command to completion. */
 public final class ExternalCommand {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
-
     /** Longer timeouts for etcdctl: its defaults of five and two seconds are too short on a busy host. */
     private static final Map<String, String> ETCDCTL_TIMEOUTS =
             Map.of("ETCDCTL_COMMAND_TIMEOUT", "20s", "ETCDCTL_DIAL_TIMEOUT", "10s");
@@ -43,7 +41,7 @@ public final class ExternalCommand {
             } catch (IOException endedBeforeReading) {
                 process.onExit();
             }
-            if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();
                 throw new AssertionError(args + " did not exit:\n" + Files.readString(out) + Files.readString(err));

@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -56,7 +57,12 @@ public final class Servers
 
     /** Starts a server without waiting for it. */
     public ServerProcess launch(ServerConfig config) {
-        ServerProcess server = new ServerProcess(config, newDirectory().resolve("server.log"));
+        return launchWith(logFile -> new ServerProcess(config, logFile));
+    }
+
+    /** Starts a server with a function that is given the log file. */
+    public <M extends ServerProcess> M launchWith(Function<Path, M> launcher) {
+        var server = launcher.apply(newDirectory().resolve("server.log"));
         servers.add(server);
         return server;
     }

@@ -12,6 +12,7 @@ import java.util.Map;
  * @param virtualNanos the length of the simulation in virtual time
  * @param convergenceNanos the time from the healing of all faults until all members had the same state
  * @param majorityRecoveryNanos the time until a healthy majority served all calls; 0 if that was not checked
+ * @param longestOutageNanos the longest time without a successful put, from the first such put to the end of the load
  * @param steps the number of tasks that ran
  * @param operations the number of client calls
  * @param succeeded the number of successful calls
@@ -28,6 +29,7 @@ public record Report(
         long virtualNanos,
         long convergenceNanos,
         long majorityRecoveryNanos,
+        long longestOutageNanos,
         long steps,
         long operations,
         long succeeded,

@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.testkit.SimulatedDisk.Operation;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.api.PutRequest;
 import io.actd.simulation.check.AppliedStateChecker;
 import io.actd.simulation.check.CoverageCounters;
 import io.actd.simulation.check.CoverageEvent;
@@ -36,6 +37,7 @@ import io.actd.simulation.scheduler.VirtualProcess;
 import io.actd.testkit.check.ExpiringPuts;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.LeaseChecker;
+import io.actd.testkit.check.Operation.Success;
 import io.actd.testkit.check.QuotaChecker;
 import io.actd.testkit.check.RevisionOrderChecker;
 import io.actd.testkit.check.WindowedLinearizabilityChecker;
@@ -48,6 +50,8 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,6 +176,7 @@ public final class Simulation {
         var load = new Clients();
         load.start();
         runFor(plan.load());
+        long outageNanos = longestOutageNanos();
         long majorityNanos =
                 isRepaired() && !plan.minorityFaults().isEmpty() ? runWithMinorityFaults(nemesis, load) : 0;
         nemesis.healAll();
@@ -201,6 +206,7 @@ public final class Simulation {
                 queue.now(),
                 quietNanos,
                 majorityNanos,
+                outageNanos,
                 queue.steps(),
                 recorder.operations().size(),
                 recorder.succeeded(),
@@ -224,6 +230,19 @@ public final class Simulation {
         majority.forEach(load::addPinnedClient);
         runFor(MINORITY_FAULT_DURATION);
         return liveness.endMajorityCheck();
+    }
+
+    /** Returns the longest time so far without a successful put, counted from the first one. */
+    private long longestOutageNanos() {
+        var puts = recorder.operations().stream()
+                .filter(call -> call.request() instanceof PutRequest && call.outcome() instanceof Success)
+                .mapToLong(call -> call.returnNanos());
+        long[] times =
+                LongStream.concat(puts, LongStream.of(queue.now())).sorted().toArray();
+        return IntStream.range(1, times.length)
+                .mapToLong(i -> times[i] - times[i - 1])
+                .max()
+                .orElse(0);
     }
 
     /** Selects one in {@code modulus} of the plans that are no scenario. */

@@ -33,8 +33,9 @@ public class ExternalMember implements AutoCloseable {
 
     private final ProcessBuilder command;
     private final Path logFile;
-    private Process process;
-    private LogLines log;
+    private volatile Process process;
+    private volatile LogLines log;
+    private volatile boolean paused;
 
     /**
      * Starts the process without waiting for it to be ready, so it also suits tests in which startup must fail.
@@ -79,8 +80,18 @@ public class ExternalMember implements AutoCloseable {
         if (process.isAlive()) {
             throw new IllegalStateException("still running");
         }
+        paused = false;
         log = LogLines.fromEndOf(logFile);
         process = launch();
+    }
+
+    /** Starts the stopped process with another command line and other additional variables, without waiting. */
+    protected void relaunch(List<String> commandLine, Map<String, String> environment) {
+        command.command(commandLine);
+        command.environment().clear();
+        command.environment().putAll(System.getenv());
+        command.environment().putAll(environment);
+        relaunch();
     }
 
     /** Kills the process and its children with SIGKILL; returns the exit code. */
@@ -115,6 +126,7 @@ public class ExternalMember implements AutoCloseable {
     /** Pauses the process with SIGSTOP; returns once it is paused. */
     public void pause() {
         signal("STOP");
+        paused = true;
         Polling.await(
                 "process " + pid() + " is stopped",
                 EXIT_TIMEOUT,
@@ -134,6 +146,12 @@ public class ExternalMember implements AutoCloseable {
     /** Resumes a paused process with SIGCONT. */
     public void resume() {
         signal("CONT");
+        paused = false;
+    }
+
+    /** Whether {@link #pause} has been called, and {@link #resume} has not. */
+    public boolean isPaused() {
+        return paused;
     }
 
     /** Waits for the process to exit; returns its exit code, 128 + n for signal n. */

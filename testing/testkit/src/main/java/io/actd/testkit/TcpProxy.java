@@ -1,30 +1,80 @@
 package io.actd.testkit;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** A TCP proxy on loopback. A test can pause its traffic and close its connections. */
-public final class TcpProxy implements AutoCloseable {
-    private volatile URI target;
+/** A TCP proxy on loopback. A test can hold back its traffic and close its connections. */
+public final class TcpProxy implements Closeable {
+    /**
+     * A direction of traffic that a test can block. A blocked link holds data back, as when a network drops every packet
+     * and TCP retransmits it. The data arrives when the link is opened again.
+     */
+    public static final class Link {
+        private volatile CountDownLatch opened = new CountDownLatch(0);
+        private volatile boolean heldBack;
+
+        /** Holds back all data from now on. */
+        public void block() {
+            if (opened.getCount() > 0) return;
+            heldBack = false;
+            opened = new CountDownLatch(1);
+        }
+
+        /** Delivers the data that was held back, and everything after it. */
+        public void open() {
+            opened.countDown();
+        }
+
+        /** Returns whether the link has held back any data since it was blocked. */
+        public boolean hasHeldBack() {
+            return heldBack;
+        }
+
+        private void awaitOpen() throws InterruptedException {
+            var latch = opened;
+            if (latch.getCount() > 0) heldBack = true;
+            latch.await();
+        }
+    }
+
+    /** The links that the data of one connection passes. */
+    public record Route(Link toServer, Link toClient) {}
+
     private final ServerSocket serverSocket;
+    private final Function<Socket, Optional<Route>> router;
+    private final Link ownLink = new Link();
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-    private volatile CountDownLatch resumed = new CountDownLatch(0);
+    private volatile URI target;
     private volatile boolean rejecting;
 
     /**
-     * Starts listening on a free port.
+     * Starts listening on a free port. All connections pass the one link that {@link #pause} blocks.
      *
      * @param target the URL of the server
      */
     public TcpProxy(String target) throws IOException {
+        this(target, null);
+    }
+
+    /**
+     * Starts listening on a free port.
+     *
+     * @param router chooses the links of each accepted connection; the proxy closes a connection without a route
+     */
+    public TcpProxy(String target, @Nullable Function<Socket, Optional<Route>> router) throws IOException {
         this.target = URI.create(target);
+        this.router = router != null ? router : client -> Optional.of(new Route(ownLink, ownLink));
         this.serverSocket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         Thread.ofVirtual().start(this::accept);
     }
@@ -40,58 +90,59 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     private void accept() {
-        while (true) {
+        while (!serverSocket.isClosed()) {
             try {
                 var client = serverSocket.accept();
-                sockets.add(client); // before the check, so that a concurrent rejectConnections cannot miss it
-                if (rejecting) {
-                    sockets.remove(client);
-                    client.close();
-                    continue;
-                }
-                connect(client);
+                sockets.add(client); // before serve() checks the flag, so that rejectConnections cannot miss it
+                Thread.ofVirtual().start(() -> serve(client));
             } catch (IOException e) {
-                if (serverSocket.isClosed()) return;
+                // the proxy was closed, or the client has given up
             }
         }
     }
 
-    private void connect(Socket client) throws IOException {
-        try {
+    private void serve(Socket client) {
+        try (client) {
+            var route = rejecting ? null : router.apply(client).orElse(null);
+            if (route == null) return;
             var server = new Socket(target.getHost(), target.getPort());
             sockets.add(server);
-            client.setTcpNoDelay(true);
-            server.setTcpNoDelay(true);
-            Thread.ofVirtual().start(() -> copy(client, server));
-            Thread.ofVirtual().start(() -> copy(server, client));
+            Thread.ofVirtual().start(() -> copy(server, client, route.toClient()));
+            copy(client, server, route.toServer());
         } catch (IOException e) {
-            client.close();
+            // the server is down
+        } finally {
+            sockets.remove(client);
         }
     }
 
-    private void copy(Socket from, Socket to) {
+    /** Copies bytes until either side closes its socket. A blocked link also holds back the end of the stream. */
+    private void copy(Socket from, Socket to, Link link) {
         var buffer = new byte[1 << 16];
         try (from;
                 to) {
-            for (int n = from.getInputStream().read(buffer);
-                    n >= 0;
-                    n = from.getInputStream().read(buffer)) {
-                resumed.await();
-                to.getOutputStream().write(buffer, 0, n);
+            to.setTcpNoDelay(true);
+            while (true) {
+                int length = from.getInputStream().read(buffer);
+                link.awaitOpen();
+                if (length < 0) return;
+                to.getOutputStream().write(buffer, 0, length);
             }
         } catch (IOException | InterruptedException e) {
             // the connection was closed
+        } finally {
+            sockets.remove(from);
         }
     }
 
     /** Holds all bytes back, as if the server were frozen, and delivers them later. */
     public void pause() {
-        if (resumed.getCount() == 0) resumed = new CountDownLatch(1);
+        ownLink.block();
     }
 
     /** Delivers the bytes that were held back, and everything after them. */
     public void resume() {
-        resumed.countDown();
+        ownLink.open();
     }
 
     /** Closes all connections; new ones are still accepted. */

@@ -279,9 +279,9 @@ class RecipesTest extends ServerTest {
 
     @Test
     void leaderCloses_nextCandidateLeads() throws Exception {
-        try (var one = new LeaderLatch(store, "latch", "one", Duration.ofSeconds(5))) {
+        try (var one = new LeaderLatch(store, "latch", "one", Duration.ofMinutes(1))) {
             one.await();
-            try (var two = new LeaderLatch(store, "latch", "two", Duration.ofSeconds(5))) {
+            try (var two = new LeaderLatch(store, "latch", "two", Duration.ofMinutes(1))) {
                 assertEquals("one", two.leader().orElseThrow());
                 assertFalse(two.hasLeadership());
                 one.close();
@@ -323,12 +323,12 @@ class RecipesTest extends ServerTest {
     void taskClosesSelector_resigns() throws Exception {
         var resigned = new CountDownLatch(1);
         var selector = new LinkedBlockingQueue<LeaderSelector>();
-        selector.add(new LeaderSelector(store, "resign", "one", Duration.ofSeconds(5), leadership -> {
+        selector.add(new LeaderSelector(store, "resign", "one", Duration.ofMinutes(1), leadership -> {
             selector.take().close();
             resigned.countDown();
         }));
         assertTrue(resigned.await(30, TimeUnit.SECONDS));
-        try (var next = new LeaderLatch(store, "resign", "two", Duration.ofSeconds(5))) {
+        try (var next = new LeaderLatch(store, "resign", "two", Duration.ofMinutes(1))) {
             next.await();
         }
     }
@@ -336,7 +336,7 @@ class RecipesTest extends ServerTest {
     @Test
     void taskFailsAtOnce_nextElectionIsDelayed() throws Exception {
         var begun = new LinkedBlockingQueue<Long>();
-        try (var selector = new LeaderSelector(store, "hasty", "one", Duration.ofSeconds(5), leadership -> {
+        try (var selector = new LeaderSelector(store, "hasty", "one", Duration.ofMinutes(1), leadership -> {
             begun.add(System.nanoTime());
             throw new IllegalStateException("a task that fails at once");
         })) {

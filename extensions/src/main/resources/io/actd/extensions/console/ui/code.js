@@ -21,7 +21,7 @@ async function loadLibrary() {
 }
 
 /** Also recognizes broken JSON, but takes neither "[section]" nor "{{ template }}" for it. */
-function detectLanguage(key, text) {
+export function detectLanguage(key, text) {
   const start = text.slice(0, DETECTED_LENGTH);
   if (/\.ya?ml$/.test(key)) return 'YAML';
   if (key.endsWith('.json') || /^\s*(\{(?![{%])|\[\s*(["{[\]]|(-?[\d.]+|true|false|null)\s*[,\]]))/.test(start)) return 'JSON';
@@ -40,7 +40,7 @@ function jsonError(text) {
 }
 
 /** JSON on one line is edited indented, like the viewer shows it, if join() restores it exactly. */
-function layoutOf(original) {
+export function layoutOf(original) {
   if (!/^[{[].{2,}\n?$/.test(original) || jsonError(original)) return { initial: original };
   const initial = indent(original);
   const join = ['', ' '].map(space => text => oneLine(text, space) + finalNewline(original)).find(each => each(initial) === original);

@@ -73,7 +73,7 @@ async function readInstances(servicePrefix, signal) {
   return { all, revision };
 }
 
-function instance(id, record, check, storedResult, readable) {
+export function instance(id, record, check, storedResult, readable) {
   // A result may be left over from an earlier check of this instance.
   const result = Number(storedResult?.mod_revision) > Number(check?.create_revision) ? storedResult : undefined;
   const slash = id.lastIndexOf('/');

@@ -169,7 +169,7 @@ final class LeaseResponseChecker {
     }
 
     LeaseHistory history() {
-        return new LeaseHistory(id, key, ttlNanos, renewals, revoked, lastTriedNanos, goneNanos, LeaseHistory.NEVER);
+        return new LeaseHistory(id, key, ttlNanos, renewals, revoked, goneNanos, LeaseHistory.NEVER);
     }
 
     @Override

@@ -104,7 +104,6 @@ public final class ExpiringPuts {
                         TTL.toNanos(),
                         List.of(new LeaseHistory.Renewal(operation.callNanos(), operation.returnNanos())),
                         false,
-                        operation.returnNanos(),
                         LeaseHistory.NEVER,
                         LeaseHistory.NEVER));
             }

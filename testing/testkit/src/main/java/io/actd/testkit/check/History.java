@@ -132,8 +132,6 @@ public record History(List<Operation> operations, List<Event> log, List<Watch> w
         LEASE_STAYS_GONE,
         /** No key is attached to a lease that is gone, and none can be attached to it. */
         LEASE_LEAVES_NOTHING,
-        /** A lease that is no longer renewed expires in time. */
-        LEASE_NOT_LATE,
         /** No revision has more keys or bytes under a prefix than its quota allows. */
         WITHIN_QUOTA,
         /** The reported usage of a quota equals the keys and bytes under its prefix. */

@@ -10,7 +10,6 @@ import java.util.List;
  * @param ttlNanos the granted TTL
  * @param renewals the grant and each keep-alive that returned a positive TTL, in order
  * @param revoked whether the client tried to revoke it
- * @param lastAttemptNanos when its last keep-alive completed or was given up; no renewal took place later
  * @param notFoundNanos when a response first reported that the lease does not exist; {@link #NEVER} if none did
  * @param deletedNanos when a watch first showed that the key was deleted; {@link #NEVER} if none did
  */
@@ -20,7 +19,6 @@ public record LeaseHistory(
         long ttlNanos,
         List<Renewal> renewals,
         boolean revoked,
-        long lastAttemptNanos,
         long notFoundNanos,
         long deletedNanos) {
     /** The time of something that was not observed. */
@@ -28,16 +26,6 @@ public record LeaseHistory(
 
     public LeaseHistory {
         renewals = List.copyOf(renewals);
-    }
-
-    /** The latest time at which it expires if the leader does not change. */
-    long dueNanos() {
-        return lastAttemptNanos + ttlNanos;
-    }
-
-    /** The first time at which it certainly existed. */
-    long grantedNanos() {
-        return renewals.get(0).returnNanos();
     }
 
     /**

@@ -52,11 +52,6 @@ final class LeaseRevocations {
         firstSeen.merge(revision, operation.returnNanos(), Math::min);
     }
 
-    /** Returns whether any key was ever attached to the lease. */
-    boolean hadKey(LeaseHistory lease) {
-        return attached.containsKey(lease.id());
-    }
-
     /** The revision at which its key was deleted; {@link Long#MAX_VALUE} if it was not. */
     long deleteRevision(LeaseHistory lease) {
         return deleted.getOrDefault(ByteString.copyFromUtf8(lease.key()), Long.MAX_VALUE);

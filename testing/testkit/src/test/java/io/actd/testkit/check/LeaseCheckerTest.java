@@ -32,8 +32,7 @@ class LeaseCheckerTest {
     }
 
     private static LeaseHistory lease(List<Renewal> renewals, boolean revoked, long notFoundNanos) {
-        return new LeaseHistory(
-                7, "of 7", 100, renewals, revoked, renewals.get(0).returnNanos(), notFoundNanos, NEVER);
+        return new LeaseHistory(7, "of 7", 100, renewals, revoked, notFoundNanos, NEVER);
     }
 
     private static List<Rule> violatedRules(LeaseHistory lease, List<Event> log, Operation... operations) {

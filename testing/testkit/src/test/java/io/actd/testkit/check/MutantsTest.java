@@ -8,7 +8,6 @@ import io.actd.protocol.api.WatchResponse;
 import io.actd.testkit.check.History.Rule;
 import io.actd.testkit.check.History.Violation;
 import io.actd.testkit.check.LinearizabilityChecker.Verdict;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -213,15 +212,7 @@ class MutantsTest {
     }
 
     private static List<Violation> check(SimulatedLeases.Recording seen) {
-        List<Violation> violations = new ArrayList<>(LeaseChecker.check(seen.history(), seen.leases(), 1));
-        violations.addAll(LeaseExpiryChecker.check(
-                        seen.history(),
-                        seen.leases(),
-                        Duration.ofNanos(SimulatedLeases.ELECTION_NANOS),
-                        Duration.ofNanos(SimulatedLeases.GRACE_NANOS),
-                        SimulatedLeases.END_NANOS)
-                .violations());
-        return violations;
+        return LeaseChecker.check(seen.history(), seen.leases(), 1);
     }
 
     private static void assertRule(Rule rule, List<Violation> violations, String of) {

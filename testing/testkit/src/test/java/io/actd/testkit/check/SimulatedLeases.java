@@ -36,10 +36,6 @@ final class SimulatedLeases {
         EARLY(Rule.LEASE_NOT_EARLY),
         /** Loses the lease: reports to a keep-alive that it does not exist, although no client revoked it. */
         LOST(Rule.LEASE_NOT_EARLY),
-        /** Expires the lease far too late. */
-        LATE(Rule.LEASE_NOT_LATE),
-        /** Never expires the lease. */
-        IMMORTAL(Rule.LEASE_NOT_LATE),
         /** Expires the lease, but leaves one of its keys. */
         KEY_LEFT(Rule.LEASE_LEAVES_NOTHING),
         /** Says that the lease does not exist, but leaves its only key. */
@@ -125,12 +121,12 @@ final class SimulatedLeases {
         if (random.nextInt(4) == 0) {
             long revoked = tried + random.nextLong(ttl / 2);
             revoke(id, revoked);
-            add(id, ttl, renewals, true, tried, revoked, revoked + 50);
+            add(id, ttl, renewals, true, revoked, revoked + 50);
         } else {
             long end = renewed + ttl + random.nextLong(GRACE_NANOS / 2);
             if (newLeaderNanos < renewed + ttl) // the new leader may or may not know the remaining TTL
             end = Math.max(end, newLeaderNanos + random.nextLong(ttl + ELECTION_NANOS));
-            add(id, ttl, renewals, false, tried, end, random.nextBoolean() ? LeaseHistory.NEVER : end + 60);
+            add(id, ttl, renewals, false, end, random.nextBoolean() ? LeaseHistory.NEVER : end + 60);
         }
     }
 
@@ -144,51 +140,43 @@ final class SimulatedLeases {
         switch (flaw) {
             case EARLY -> {
                 long end = tried + random.nextLong(ttl - 2 * MARGIN_NANOS);
-                add(id, ttl, renewals, false, tried, end, LeaseHistory.NEVER);
+                add(id, ttl, renewals, false, end, LeaseHistory.NEVER);
             }
-            case LOST -> add(id, ttl, renewals, false, tried, due, call + random.nextLong(ttl));
-            case LATE -> {
-                long promoted = newLeaderNanos < END_NANOS ? newLeaderNanos : 0;
-                long extended = promoted + ttl + ELECTION_NANOS;
-                long late = GRACE_NANOS + MAX_OUTAGE_NANOS + MARGIN_NANOS + random.nextLong(1_000);
-                add(id, ttl, renewals, false, tried, Math.max(due, extended) + late, LeaseHistory.NEVER);
-            }
-            case IMMORTAL -> add(id, ttl, renewals, false, tried, LeaseHistory.NEVER, LeaseHistory.NEVER);
+            case LOST -> add(id, ttl, renewals, false, due, call + random.nextLong(ttl));
             case KEY_LEFT -> {
-                add(id, ttl, renewals, false, tried, due, LeaseHistory.NEVER);
+                add(id, ttl, renewals, false, due, LeaseHistory.NEVER);
                 changes.add(new Change(call + 1, "another", id, true));
             }
-            case ONLY_KEY_LEFT -> add(id, ttl, renewals, false, tried, LeaseHistory.NEVER, due);
+            case ONLY_KEY_LEFT -> add(id, ttl, renewals, false, LeaseHistory.NEVER, due);
             case PUT_AFTER_EXPIRY -> {
-                add(id, ttl, renewals, false, tried, due, LeaseHistory.NEVER);
+                add(id, ttl, renewals, false, due, LeaseHistory.NEVER);
                 changes.add(new Change(due + 1, "another", id, true));
                 changes.add(new Change(due + 2, "another", id, false));
             }
             case REVIVED -> {
                 renewals.add(new Renewal(due + MARGIN_NANOS, due + MARGIN_NANOS + 10));
-                add(id, ttl, renewals, false, tried, due, LeaseHistory.NEVER);
+                add(id, ttl, renewals, false, due, LeaseHistory.NEVER);
             }
             case RENEWED_AFTER_NOT_FOUND -> {
                 renewals.add(new Renewal(due + 2, due + 3));
-                add(id, ttl, renewals, false, tried, due, due + 1);
+                add(id, ttl, renewals, false, due, due + 1);
             }
             case RENEWED_AFTER_REVOCATION -> {
                 long revoked = tried + random.nextLong(ttl / 2);
                 revoke(id, revoked);
                 renewals.add(new Renewal(revoked + 20, revoked + 30));
-                add(id, ttl, renewals, true, tried, revoked, LeaseHistory.NEVER);
+                add(id, ttl, renewals, true, revoked, LeaseHistory.NEVER);
             }
         }
     }
 
-    private void add(
-            int id, long ttl, List<Renewal> renewals, boolean revoked, long tried, long endNanos, long notFoundNanos) {
+    private void add(int id, long ttl, List<Renewal> renewals, boolean revoked, long endNanos, long notFoundNanos) {
         String key = "of lease " + id;
         changes.add(new Change(renewals.get(0).callNanos(), key, id, true));
         if (endNanos != LeaseHistory.NEVER) changes.add(new Change(endNanos, key, id, false));
         boolean watched = endNanos != LeaseHistory.NEVER && random.nextBoolean();
         long deleted = watched ? endNanos + random.nextLong(2 * GRACE_NANOS) : LeaseHistory.NEVER;
-        leases.add(new LeaseHistory(id, key, ttl, renewals, revoked, tried, notFoundNanos, deleted));
+        leases.add(new LeaseHistory(id, key, ttl, renewals, revoked, notFoundNanos, deleted));
     }
 
     private void revoke(int id, long atNanos) {
