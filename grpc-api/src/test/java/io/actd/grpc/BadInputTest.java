@@ -93,6 +93,13 @@ class BadInputTest {
     }
 
     @Test
+    void validRequest_getsTheResponseHeadersOfEtcd() throws Exception { // spec MD-4
+        var headers = send(put(VALID)).headers();
+        assertEquals(List.of("application/grpc"), headers.allValues("content-type"));
+        assertEquals(List.of(), headers.allValues("grpc-encoding"));
+    }
+
+    @Test
     void malformedFrames_failOnlyTheCall() throws Exception {
         assertEquals("13 grpc: received no request message", status(put(ByteString.emptyByteString())));
         assertEquals("13 unexpected EOF", status(put(ByteString.fromInts(0, 0, 0))));

@@ -38,8 +38,13 @@ import io.actd.protocol.health.HealthCheckRequest;
 import io.actd.protocol.health.HealthCheckResponse;
 import io.actd.protocol.health.HealthListRequest;
 import io.actd.protocol.health.HealthListResponse;
+import io.actd.requests.Caller;
+import io.actd.requests.service.RpcMethods;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -74,6 +79,16 @@ class UnaryCallsTest {
                 .setSerializable(true)
                 .build());
         assertEquals(got.getKvsList(), stale.getKvsList()); // spec RG-2
+    }
+
+    @Test
+    void appliedPut_isEncodedOnItsEventLoop() throws Exception {
+        var eventLoop = new LinkedBlockingQueue<Runnable>();
+        var caller = Caller.of(new Caller.Origin(null, null, null, eventLoop::add), Caller.MEMBER.credentials());
+        var put = PutRequest.newBuilder().setKey(bytes("loop")).build();
+        var encodedOn = server.processor().serve(RpcMethods.PUT, put, caller, body -> Thread.currentThread());
+        Objects.requireNonNull(eventLoop.poll(1, TimeUnit.MINUTES)).run();
+        assertEquals(Thread.currentThread(), encodedOn.resultNow());
     }
 
     @Test

@@ -70,6 +70,8 @@ public final class Call implements Requester {
     /** The limits for a nested call, whose shape no client has chosen. */
     private static final RequestLimits NO_LIMITS = new RequestLimits(Integer.MAX_VALUE, Integer.MAX_VALUE, 0);
 
+    private static final int MAX_ENCODED_ON_LOOP_BYTES = 16 << 10;
+
     private static final int VERSION_POLLS = 100;
     private static final Duration VERSION_POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -304,9 +306,15 @@ public final class Call implements Requester {
         }
     }
 
-    /** Ends the steps with a response. */
+    /**
+     * Ends the steps with a response. This often runs on the applier's thread, for which all writes wait, so a small response moves to
+     * the event loop of its connection. A large one stays on the pool that has read it, because it would hold up other connections.
+     */
     void complete(ResponseBody body) {
+        var eventLoop = caller.origin().eventLoop();
         if (isNested()) run(() -> result.complete(encoder.apply(body)));
+        else if (eventLoop != null && body.sizeBytes() <= MAX_ENCODED_ON_LOOP_BYTES)
+            eventLoop.execute(() -> respond(body));
         else respond(body);
     }
 

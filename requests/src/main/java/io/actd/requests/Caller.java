@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -41,11 +42,18 @@ public record Caller(
      * Where a call comes from. Each part is null if the transport does not provide it.
      *
      * @param memory the connection's share of the member's memory
+     * @param eventLoop runs a task on the thread of the connection. It must run every task, even after the connection has closed
      */
     public record Origin(
             @Nullable InetSocketAddress address,
             @Nullable ClientMemory memory,
-            @Nullable Lifetime lifetime) {
+            @Nullable Lifetime lifetime,
+            @Nullable Executor eventLoop) {
+        /** Creates the origin of a call that has no event loop. */
+        public Origin(@Nullable InetSocketAddress address, @Nullable ClientMemory memory, @Nullable Lifetime lifetime) {
+            this(address, memory, lifetime, null);
+        }
+
         /** Returns how long the request has waited in the transport's queues. */
         public long queuedNanos() {
             return lifetime == null ? 0 : lifetime.queuedNanos;

@@ -3,11 +3,14 @@ package io.actd.grpc.call;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;
-import io.actd.requests.memory.ClientMemory;
+import io.actd.requests.RpcMethod;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.javadsl.Source;
@@ -16,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Ties calls and their responses to an HTTP exchange. A server other than actd's does not know these attributes. */
 public final class Exchanges {
-    /** The request attribute with the connection's share of the member's memory. */
-    public static final AttributeKey<ClientMemory> MEMORY = AttributeKey.create("memory", ClientMemory.class);
+    /** The request attribute that tells where the request comes from. Read it with {@link #origin}. */
+    public static final AttributeKey<Caller.Origin> ORIGIN = AttributeKey.create("origin", Caller.Origin.class);
 
-    /** The request attribute that tells when the exchange ends. */
-    public static final AttributeKey<Caller.Lifetime> LIFETIME = AttributeKey.create("lifetime", Caller.Lifetime.class);
+    /** The attribute of a gRPC request whose method the transport has found already. */
+    @SuppressWarnings("unchecked") // a class literal has no type argument
+    public static final AttributeKey<RpcMethod<?>> METHOD =
+            AttributeKey.create("method", (Class<RpcMethod<?>>) (Class<?>) RpcMethod.class);
 
     /**
      * The response attribute that frees its memory. The connection runs it once it has sent or dropped the bytes, or accounts for
@@ -48,6 +53,21 @@ public final class Exchanges {
             @Nullable String subprotocol) {}
 
     private Exchanges() {}
+
+    /** Returns where a request comes from. A server other than actd's tells at most the address. */
+    public static Caller.Origin origin(HttpRequest request) {
+        var known = request.getAttribute(ORIGIN);
+        if (known.isPresent()) return known.get();
+        var address = request.getAttribute(AttributeKeys.remoteAddress)
+                .flatMap(remote -> remote.getAddress().map(ip -> new InetSocketAddress(ip, remote.getPort())));
+        return new Caller.Origin(address.orElse(null), null, null);
+    }
+
+    /** Runs an action when the response has been sent or the client has gone. Only actd's server does that. */
+    public static void onClose(HttpRequest request, Runnable action) {
+        var lifetime = origin(request).lifetime();
+        if (lifetime != null) lifetime.closed().thenRun(action);
+    }
 
     /** Hands the memory of a body over to the response that carries it. */
     public static HttpResponse owning(ResponseBody body, HttpResponse response) {

@@ -4,7 +4,6 @@ import io.actd.grpc.auth.CommonName;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.RequestId;
 import io.actd.requests.Caller;
-import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
@@ -81,13 +80,7 @@ public final class Metadata {
                 : request.getAttribute(AttributeKeys.sslSession)
                         .map(SslSessionInfo::getSession)
                         .orElse(null);
-        var address = request.getAttribute(AttributeKeys.remoteAddress)
-                .flatMap(remote -> remote.getAddress().map(ip -> new InetSocketAddress(ip, remote.getPort())));
-        var origin = new Caller.Origin(
-                address.orElse(null),
-                request.getAttribute(Exchanges.MEMORY).orElse(null),
-                request.getAttribute(Exchanges.LIFETIME).orElse(null));
-
+        var origin = Exchanges.origin(request);
         if (credential != null && credential.startsWith(BEARER))
             credential = credential.substring(BEARER.length()); // spec A-18
         return new Caller(

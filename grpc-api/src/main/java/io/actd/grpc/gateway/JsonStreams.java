@@ -45,8 +45,7 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies) {
                 .prefixAndTail(1)
                 .toMat(Sink.head(), Keep.both())
                 .run(bodies.materializer());
-        request.getAttribute(Exchanges.LIFETIME)
-                .ifPresent(exchange -> exchange.closed().thenRun(running.first()::shutdown));
+        Exchanges.onClose(request, running.first()::shutdown);
         return running.second().handle((started, failure) -> {
             if (failure != null)
                 return JsonResponses.failedStream(RpcException.of(failure).status());

@@ -26,6 +26,7 @@ import io.actd.requests.memory.ClientMemory;
 import io.actd.requests.service.RpcMethods;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -36,7 +37,6 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.grpc.GrpcServiceException;
 import org.apache.pekko.grpc.ServiceDescription;
 import org.apache.pekko.grpc.javadsl.ServerReflection;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
@@ -116,7 +116,8 @@ public final class GrpcHandler {
     }
 
     private MemoryBudgets.Share memory(HttpRequest request, MemoryBudgets.Budget budget) {
-        return request.getAttribute(Exchanges.MEMORY).orElse(memory).of(budget);
+        return Objects.requireNonNullElse(Exchanges.origin(request).memory(), memory)
+                .of(budget);
     }
 
     private MemoryBudgets.Reservation reserve(HttpRequest request, MemoryBudgets.Budget budget, long bytes) {
@@ -127,9 +128,7 @@ public final class GrpcHandler {
 
     /** The address of the client, for the log. */
     private static Object client(HttpRequest request) {
-        return request.getAttribute(AttributeKeys.remoteAddress)
-                .<Object>map(known -> known)
-                .orElse("");
+        return Objects.requireNonNullElse(Exchanges.origin(request).address(), "");
     }
 
     /** True if the path names a method, whatever the content type says. */
@@ -140,40 +139,45 @@ public final class GrpcHandler {
 
     /** Serves a gRPC request. Never throws, and the stage never fails. */
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
-        var path = request.uri().path();
-        var serviceName = segment(path, 0);
-        var methodName = segment(path, 1);
-        if (serviceName.isEmpty() || methodName.isEmpty() || path.length() != 4) {
-            return unknown(request, "malformed method name: \"" + path + "\"");
-        }
         try {
-            if (serviceName.equals(REFLECTION) && methodName.equals("ServerReflectionInfo")) return reflect(request);
-            if (serviceName.equals(Health.name)) return health(request);
-            var service = methods.of(serviceName);
-            if (service.isEmpty()) return unknown(request, "unknown service " + serviceName);
-            var method = service.get(methodName);
-            if (method == null) return unknown(request, "unknown method " + methodName + " for service " + serviceName);
-            var headers = GrpcHeaders.of(request);
-            return method.descriptor().isServerStreaming()
-                    ? CompletableFuture.completedFuture(stream(method, request, headers))
-                    : unary(method, request, headers);
-        } catch (RpcException failure) {
-            discard(request);
-            return CompletableFuture.completedFuture(GrpcResponses.failed(failure.status()));
+            var method = request.getAttribute(Exchanges.METHOD);
+            return method.isPresent() ? serve(method.get(), request) : route(request);
+        } catch (RuntimeException | StackOverflowError failure) {
+            if (!(request.entity() instanceof HttpEntity.Strict)) request.discardEntityBytes(materializer);
+            return CompletableFuture.completedFuture(failed(failure));
         }
     }
 
+    private CompletionStage<HttpResponse> route(HttpRequest request) {
+        var path = request.uri().path();
+        var serviceName = segment(path, 0);
+        var methodName = segment(path, 1);
+        if (serviceName.isEmpty() || methodName.isEmpty() || path.length() != 4)
+            throw unknown("malformed method name: \"" + path + "\"");
+        if (serviceName.equals(REFLECTION) && methodName.equals("ServerReflectionInfo")) return reflect(request);
+        if (serviceName.equals(Health.name)) return health(request);
+        var service = methods.of(serviceName);
+        if (service.isEmpty()) throw unknown("unknown service " + serviceName);
+        var method = service.get(methodName);
+        if (method == null) throw unknown("unknown method " + methodName + " for service " + serviceName);
+        return serve(method, request);
+    }
+
+    private CompletionStage<HttpResponse> serve(RpcMethod<?> method, HttpRequest request) {
+        var headers = GrpcHeaders.of(request);
+        if (method.descriptor().isServerStreaming())
+            return CompletableFuture.completedFuture(stream(method, request, headers));
+        var response = request.entity() instanceof HttpEntity.Strict strict
+                        && headers.encoding().equals(GrpcHeaders.IDENTITY)
+                ? unary(method, FrameValidator.single(strict.data(), GrpcHeaders.IDENTITY, maxBytes), headers)
+                : collect(request, headers.encoding()).thenCompose(frame -> unary(method, frame, headers));
+        return response.exceptionally(GrpcHandler::failed);
+    }
+
     private <Q extends Message> CompletionStage<HttpResponse> unary(
-            RpcMethod<Q> method, HttpRequest request, GrpcHeaders headers) {
-        return single(request, headers.encoding())
-                .thenCompose(frame -> processor
-                        .serve(
-                                method,
-                                marshalling.unmarshal(frame, method.parser()),
-                                headers.caller(),
-                                marshalling::marshal)
-                        .exceptionally(GrpcHandler::failed))
-                .exceptionally(GrpcHandler::failed);
+            RpcMethod<Q> method, ByteString frame, GrpcHeaders headers) {
+        var request = marshalling.unmarshal(frame, method.parser());
+        return processor.serve(method, request, headers.caller(), marshalling::marshal);
     }
 
     private static HttpResponse failed(Throwable failure) {
@@ -207,8 +211,8 @@ public final class GrpcHandler {
     }
 
     private CompletionStage<HttpResponse> reflect(HttpRequest request) {
-        request.getAttribute(Exchanges.LIFETIME).ifPresent(exchange -> exchange.closed()
-                .thenRun(reserve(request, MemoryBudgets.Budget.REPLIES, REFLECTION_STREAM_BYTES)::close));
+        if (Exchanges.origin(request).lifetime() != null)
+            Exchanges.onClose(request, reserve(request, MemoryBudgets.Budget.REPLIES, REFLECTION_STREAM_BYTES)::close);
         return generated(request, Long.MAX_VALUE, reflection);
     }
 
@@ -234,14 +238,12 @@ public final class GrpcHandler {
                         return CompletableFuture.failedFuture(e);
                     }
                 })
-                .handle((response, failure) ->
-                        failure == null ? Marshalling.withEtcdHeaders(response) : failed(failure));
+                .exceptionally(GrpcHandler::failed);
     }
 
-    private CompletionStage<ByteString> single(HttpRequest request, String encoding) {
+    /** Returns the uncompressed frame of a unary request that is compressed or incomplete. */
+    private CompletionStage<ByteString> collect(HttpRequest request, String encoding) {
         if (request.entity() instanceof HttpEntity.Strict strict) {
-            if (encoding.equals(GrpcHeaders.IDENTITY))
-                return CompletableFuture.completedFuture(FrameValidator.single(strict.data(), encoding, maxBytes));
             // A few bytes can take milliseconds to decompress, which must not block the event loop.
             return CompletableFuture.supplyAsync(
                     () -> FrameValidator.single(strict.data(), encoding, maxBytes), inflater);
@@ -273,13 +275,8 @@ public final class GrpcHandler {
                 });
     }
 
-    private CompletionStage<HttpResponse> unknown(HttpRequest request, String text) {
-        discard(request);
-        return CompletableFuture.completedFuture(GrpcResponses.failed(GrpcStatus.unimplemented(text)));
-    }
-
-    private void discard(HttpRequest request) {
-        if (!(request.entity() instanceof HttpEntity.Strict)) request.discardEntityBytes(materializer);
+    private static RpcException unknown(String text) {
+        return new RpcException(GrpcStatus.unimplemented(text));
     }
 
     /** The n-th segment of {@code /a/b}, without building strings: the path is a list of slashes and segments. */

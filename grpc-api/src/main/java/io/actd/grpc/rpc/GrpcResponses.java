@@ -36,6 +36,12 @@ public final class GrpcResponses {
 
     private GrpcResponses() {}
 
+    /** Returns whether a response is one of these, or one that pekko-grpc has marshalled. */
+    public static boolean isGrpc(HttpResponse response) {
+        var type = response.entity().getContentType();
+        return type == GRPC || type.mediaType().subType().equals("grpc+proto");
+    }
+
     /** Returns a response whose frames a source writes. The end or the failure of that source becomes the trailers. */
     static HttpResponse streamed(Function<ResponseSink, Source<Void, NotUsed>> frames) {
         return StreamedBody.attach(HttpResponse.create(), GRPC, sink -> frames.apply(sink)

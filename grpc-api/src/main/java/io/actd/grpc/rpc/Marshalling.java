@@ -28,7 +28,6 @@ import org.apache.pekko.grpc.javadsl.MetadataBuilder;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.ResponseEntity;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
 import org.apache.pekko.japi.Function;
 import org.apache.pekko.japi.Pair;
@@ -111,20 +110,12 @@ final class Marshalling {
                 body,
                 body instanceof ResponseBody.Streamed stored
                         ? GrpcResponses.streamed(sink -> stored.writeTo(sink, GrpcFrames.INSTANCE))
-                        : withEtcdHeaders(GrpcMarshalling.marshal(
-                                body.message(), RESPONSES, writer, materializer.system(), ERRORS)));
+                        : GrpcMarshalling.marshal(body.message(), RESPONSES, writer, materializer.system(), ERRORS));
     }
 
     HttpResponse marshalStream(Source<ResponseBody, NotUsed> responses) {
         var messages = responses.map(ResponseBody::message);
-        return withEtcdHeaders(
-                GrpcMarshalling.marshalStream(messages, RESPONSES, writer, materializer.system(), ERRORS));
-    }
-
-    /** etcd sends {@code application/grpc} without a suffix, and no {@code grpc-encoding} (spec MD-4). */
-    static HttpResponse withEtcdHeaders(HttpResponse response) {
-        return response.removeHeader("grpc-encoding")
-                .withEntity((ResponseEntity) response.entity().withContentType(GrpcResponses.GRPC));
+        return GrpcMarshalling.marshalStream(messages, RESPONSES, writer, materializer.system(), ERRORS);
     }
 
     /** Limits the number of nested messages, and allows deeper nesting than protobuf's default. */

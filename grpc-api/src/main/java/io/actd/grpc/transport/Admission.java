@@ -52,11 +52,11 @@ final class Admission implements Requester {
     }
 
     final RequestHead head;
+    final RequestClassifier.Route route;
     final ClientConnection.Sender sender;
 
     private final Exchange exchange;
     private final ClientConnection connection;
-    private final RequestClassifier.Route route;
 
     private final ConnectionShare share;
     /** Empty until the request is admitted. */

@@ -2,6 +2,7 @@ package io.actd.grpc.transport;
 
 import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.requests.Caller;
 import io.actd.requests.Limit;
 import io.actd.requests.memory.ClientMemory;
 import io.actd.requests.scheduler.Client;
@@ -25,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.SslSessionInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,6 +64,11 @@ final class ClientConnection extends ChannelDuplexHandler {
 
     private final SocketAddress client;
 
+    /** Null on a Unix socket. */
+    private final @Nullable InetSocketAddress address;
+
+    private final Executor eventLoop = this::runOnLoop;
+
     /** The bytes that Netty's decoders buffer for an incomplete header block or frame. */
     private final MemoryBudgets.Reservation undecoded;
 
@@ -101,10 +106,13 @@ final class ClientConnection extends ChannelDuplexHandler {
         this.addressMemory = all;
         this.memory = all.of(MemoryBudgets.Budget.CONNECTIONS);
         this.undecoded = memory.reserve();
-        var request = HttpRequest.create().addAttribute(Exchanges.MEMORY, all);
-        this.template = client instanceof InetSocketAddress remote
-                ? request.addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(remote))
-                : request;
+        this.address = channel.remoteAddress() instanceof InetSocketAddress remote ? remote : null;
+        this.template = HttpRequest.create().addAttribute(Exchanges.ORIGIN, new Caller.Origin(address, all, null));
+    }
+
+    /** Returns the origin of one request. */
+    Caller.Origin origin(Sender of, Caller.Lifetime lifetime) {
+        return new Caller.Origin(address, of.memory, lifetime, eventLoop);
     }
 
     /** A request with the attributes of this connection. Unlike headers, a client cannot forge them. */
@@ -265,6 +273,11 @@ final class ClientConnection extends ChannelDuplexHandler {
     /** Runs the task on the event loop; any thread may call this. False if the port has closed. */
     boolean execute(Runnable task) {
         return execute(channel.eventLoop(), task);
+    }
+
+    /** Runs the task at once if this thread is the event loop, or if the port has closed. */
+    private void runOnLoop(Runnable task) {
+        if (channel.eventLoop().inEventLoop() || !execute(task)) task.run();
     }
 
     static boolean execute(Executor loop, Runnable task) {

@@ -162,11 +162,10 @@ abstract class Exchange {
         }
         // The call of a stream starts without its body, and records the failure itself.
         if (body.isRejected() && admitted.isUnary()) admitted.recordUnserved(true);
-        var template = template().addAttribute(Exchanges.LIFETIME, lifetime.afterQueuing(admitted.queuedNanos()));
-        if (memory != connection.memory) template = template.addAttribute(Exchanges.MEMORY, admitted.sender.memory());
+        var origin = connection.origin(admitted.sender, lifetime.afterQueuing(admitted.queuedNanos()));
         try {
             boolean large = hasMemory && body.receivedBytes() > MAX_DECODED_ON_LOOP_BYTES;
-            var request = admitted.head.toRequest(template, body::entity);
+            var request = admitted.head.toRequest(template(), origin, admitted.route, body::entity);
             var response = large
                     ? callOffLoop(request)
                     : connection.port.handler.apply(request).toCompletableFuture();
@@ -248,11 +247,13 @@ abstract class Exchange {
         if (pending) lifetime.cancelled().complete(Done.getInstance());
     }
 
-    /** Lists the header fields of a response, with the capitalization of HTTP/1. */
+    /**
+     * Lists the header fields of a response, with the capitalization of HTTP/1. Like etcd, and unlike pekko-grpc, it gives a gRPC
+     * response the type {@code application/grpc} without a suffix, and no {@code grpc-encoding} (spec MD-4).
+     */
     static void forEachHeader(HttpResponse response, BiConsumer<String, String> field) {
         var entity = response.entity();
-        boolean grpc = entity.getContentType() == GrpcResponses.GRPC;
-        if (grpc) {
+        if (GrpcResponses.isGrpc(response)) {
             field.accept("Content-Type", "application/grpc");
         } else {
             field.accept("Date", DateFormatter.format(new Date()));
@@ -261,8 +262,12 @@ abstract class Exchange {
             entity.getContentLengthOption().ifPresent(length -> field.accept("Content-Length", Long.toString(length)));
         }
         for (HttpHeader header : response.getHeaders()) {
-            if (header.renderInResponses()) field.accept(header.name(), truncated(header.value()));
+            if (isSent(header)) field.accept(header.name(), truncated(header.value()));
         }
+    }
+
+    static boolean isSent(HttpHeader header) {
+        return header.renderInResponses() && !header.is("grpc-encoding");
     }
 
     static String truncated(String value) {

@@ -6,6 +6,7 @@ import static io.netty.handler.codec.http2.Http2Error.NO_ERROR;
 import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
 import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
 
+import com.google.common.collect.Iterables;
 import io.actd.grpc.rpc.FrameValidator;
 import io.actd.grpc.rpc.GrpcResponses;
 import io.actd.requests.Limit;
@@ -37,6 +38,12 @@ final class Http2Exchange extends Exchange {
             HttpResponseStatus.OK.codeAsText(),
             HttpHeaderNames.CONTENT_TYPE,
             AsciiString.cached("application/grpc"));
+
+    private static final Tuple2<String, String> STATUS_OK = new Tuple2<>("grpc-status", "0");
+
+    /** HPACK finds these strings in its table without hashing them again. */
+    private static final Http2Headers GRPC_OK =
+            ReadOnlyHttp2Headers.trailers(false, AsciiString.cached("grpc-status"), AsciiString.cached("0"));
 
     /** How far a client may send ahead of the handler's reading, beyond the initial window. */
     private static final int STREAM_WINDOW_BYTES = 192 << 10;
@@ -117,9 +124,7 @@ final class Http2Exchange extends Exchange {
 
     @Override
     ChannelFuture writeHeaders(HttpResponse response, boolean last) {
-        if (!last
-                && response.entity().getContentType() == GrpcResponses.GRPC
-                && !response.getHeaders().iterator().hasNext())
+        if (!last && GrpcResponses.isGrpc(response) && !Iterables.any(response.getHeaders(), Exchange::isSent))
             return handler.encoder().writeHeaders(context, stream.id(), GRPC_HEADERS, 0, false, context.newPromise());
         var headers = new DefaultHttp2Headers(false)
                 .status(Integer.toString(response.status().intValue()));
@@ -138,6 +143,8 @@ final class Http2Exchange extends Exchange {
         if (trailers.isEmpty())
             return handler.encoder()
                     .writeData(context, stream.id(), Unpooled.EMPTY_BUFFER, 0, true, context.newPromise());
+        if (trailers.size() == 1 && trailers.getFirst().equals(STATUS_OK))
+            return handler.encoder().writeHeaders(context, stream.id(), GRPC_OK, 0, true, context.newPromise());
         var headers = new DefaultHttp2Headers(false, 2);
         for (var trailer : trailers) headers.add(trailer._1(), truncated(trailer._2()));
         return handler.encoder().writeHeaders(context, stream.id(), headers, 0, true, context.newPromise());

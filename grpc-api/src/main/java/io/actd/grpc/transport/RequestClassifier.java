@@ -1,8 +1,8 @@
 package io.actd.grpc.transport;
 
-import com.google.protobuf.Message;
 import io.actd.grpc.call.Metadata;
 import io.actd.grpc.rpc.FrameValidator;
+import io.actd.protocol.api.TxnRequest;
 import io.actd.requests.Caller;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RpcMethod;
@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.Uri;
 import org.jspecify.annotations.Nullable;
 
 /** Tells from the head of a request how to queue it, and whose memory it uses. Thread-safe. */
@@ -21,15 +22,30 @@ public final class RequestClassifier {
     /** For a port without the API: clients are addresses, and handlers read their own bodies. */
     public static final RequestClassifier BY_ADDRESS = new RequestClassifier();
 
-    /** @param maxBodyBytes up to this size the body is collected before the handler gets it; 0 if it is a stream */
-    record Route(Priority priority, long maxBodyBytes, boolean isTxn) {
+    /**
+     * What is known about all requests with one path.
+     *
+     * @param maxBodyBytes up to this size the body is collected before the handler gets it; 0 if it is a stream
+     * @param method null unless the path is that of an RPC
+     * @param grpcUri null unless the path is the gRPC name of the method
+     */
+    record Route(
+            Priority priority,
+            long maxBodyBytes,
+            @Nullable RpcMethod<?> method,
+            @Nullable Uri grpcUri) {
+        Route(Priority priority, long maxBodyBytes) {
+            this(priority, maxBodyBytes, null, null);
+        }
+
         /** Estimates the memory for the operations of a txn, of which the default limits allow 384 on one level. */
         long operationBytes(long bodyBytes) {
+            boolean isTxn = method != null && method.prototype() instanceof TxnRequest;
             return isTxn ? Math.clamp(16 * bodyBytes, 24 << 10, 64 << 10) : 0;
         }
     }
 
-    private static final Route OTHER = new Route(Priority.NORMAL, 0, false);
+    private static final Route OTHER = new Route(Priority.NORMAL, 0);
 
     private final Map<String, Route> routes = new HashMap<>();
     private final Route put;
@@ -43,28 +59,22 @@ public final class RequestClassifier {
     /** @param jsonRoutes the methods of the JSON gateway by their paths */
     public RequestClassifier(RequestProcessor processor, RpcMethods methods, Map<String, RpcMethod<?>> jsonRoutes) {
         long maxBytes = processor.settings().limits().maxReceiveBytes();
-        this.put = new Route(Priority.NORMAL, maxBytes, false);
+        this.put = new Route(Priority.NORMAL, maxBytes);
         this.processor = processor;
         for (var method : methods.all()) {
             var name = method.descriptor();
-            add(
-                    "/" + name.getService().getFullName() + "/" + name.getName(),
-                    method,
-                    FrameValidator.PREFIX_BYTES + maxBytes);
+            var path = "/" + name.getService().getFullName() + "/" + name.getName();
+            routes.put(path, route(method, FrameValidator.PREFIX_BYTES + maxBytes, RequestHead.grpcUri(path)));
         }
-        jsonRoutes.forEach((path, method) -> add(path, method, maxBytes / 3 * 4)); // base64
+        jsonRoutes.forEach((path, method) -> routes.put(path, route(method, maxBytes / 3 * 4, null))); // base64
         for (var path : List.of("/health", "/livez", "/readyz", "/metrics", "/version", "/grpc.health.v1.Health/Check"))
-            routes.put(path, new Route(Priority.STATUS, 0, false));
+            routes.put(path, new Route(Priority.STATUS, 0));
     }
 
-    private <Q extends Message> void add(String path, RpcMethod<Q> method, long maxBodyBytes) {
-        var policy = method.operation().apply(method.prototype(), Caller.MEMBER).policy();
-        routes.put(
-                path,
-                new Route(
-                        policy.priority(),
-                        method.descriptor().isServerStreaming() ? 0 : maxBodyBytes,
-                        method.equals(RpcMethods.TXN)));
+    private static Route route(RpcMethod<?> method, long maxBodyBytes, @Nullable Uri grpcUri) {
+        var priority =
+                method.operationOf(method.prototype(), Caller.MEMBER).policy().priority();
+        return new Route(priority, method.descriptor().isServerStreaming() ? 0 : maxBodyBytes, method, grpcUri);
     }
 
     Route route(RequestHead head) {

@@ -1,11 +1,13 @@
 package io.actd.grpc.transport;
 
+import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.rpc.GrpcResponses;
+import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Map.Entry;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -18,8 +20,11 @@ import org.apache.pekko.http.javadsl.model.RequestEntity;
 import org.apache.pekko.http.javadsl.model.Uri;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
+import org.apache.pekko.http.scaladsl.model.AttributeKey;
 import org.apache.pekko.http.scaladsl.model.IllegalUriException;
 import org.jspecify.annotations.Nullable;
+import scala.collection.immutable.Map;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** The method, target and header fields of a request, and their conversion to pekko-http's model. Errors have grpc-go's texts. */
 final class RequestHead {
@@ -59,7 +64,7 @@ final class RequestHead {
             String method,
             String target,
             @Nullable CharSequence authority,
-            Iterable<? extends Map.Entry<? extends CharSequence, ? extends CharSequence>> fields) {
+            Iterable<? extends Entry<? extends CharSequence, ? extends CharSequence>> fields) {
         this.method = method;
         this.target = target;
         this.authority = authority;
@@ -112,19 +117,25 @@ final class RequestHead {
     }
 
     /**
-     * @param template has the protocol and the attributes
+     * @param template has the protocol and the attributes of the connection
      * @param body creates the entity of the given type
      */
-    HttpRequest toRequest(HttpRequest template, Function<ContentType, RequestEntity> body) throws RejectedException {
+    HttpRequest toRequest(
+            HttpRequest template,
+            Caller.Origin origin,
+            RequestClassifier.Route route,
+            Function<ContentType, RequestEntity> body)
+            throws RejectedException {
         if (headers.size() > MAX_FIELDS) throw tooLarge();
         try {
             if (isGrpc() && template.protocol().value().equals("HTTP/2.0"))
-                return grpcRequest(template).withHeaders(headers).withEntity(body.apply(GrpcResponses.GRPC));
+                return grpcRequest(template, origin, route, body);
             var known = HttpMethods.lookup(method)
                     .orElseThrow(() ->
                             new RejectedException(501, GrpcStatus.unimplemented("unknown HTTP method " + method)));
             headers.addFirst(RawRequestURI.create(target));
-            return template.withMethod(known)
+            return template.addAttribute(Exchanges.ORIGIN, origin)
+                    .withMethod(known)
                     .withUri(uri(template.getAttribute(AttributeKeys.sslSession).isPresent()))
                     .withHeaders(headers)
                     .withEntity(body.apply(parsedContentType()));
@@ -142,19 +153,49 @@ final class RequestHead {
                         || "+;".indexOf(contentType.charAt(GRPC_TYPE.length())) >= 0);
     }
 
-    /** In gRPC the path is the name {@code /service/method}, not a URL, and the authority is ignored. */
-    private HttpRequest grpcRequest(HttpRequest template) throws RejectedException {
+    /** Uses Scala's constructor, because each method of the Java API would copy the request. */
+    @SuppressWarnings("unchecked") // each type of the Java API is implemented by the Scala type of the same name
+    private HttpRequest grpcRequest(
+            HttpRequest template,
+            Caller.Origin origin,
+            RequestClassifier.Route route,
+            Function<ContentType, RequestEntity> body)
+            throws RejectedException {
         if (!method.equals("POST")) {
             var text = "Received a HEADERS frame with :method \"" + method + "\" which should be POST";
             throw new RejectedException(405, GrpcStatus.internal(text));
         }
-        int slash = target.lastIndexOf('/');
-        if (slash <= 1 || slash == target.length() - 1 || target.charAt(0) != '/')
-            throw new RejectedException(200, GrpcStatus.unimplemented("malformed method name: \"" + target + "\""));
-        return template.withMethod(HttpMethods.POST)
-                .withUri(UNKNOWN_HOST
-                        .addPathSegment(target.substring(1, slash))
-                        .addPathSegment(target.substring(slash + 1)));
+        var connection = (org.apache.pekko.http.scaladsl.model.HttpRequest) template;
+        var attributes = with(connection.attributes(), Exchanges.ORIGIN, origin);
+        var uri = route.grpcUri();
+        if (uri != null && route.method() != null && target.indexOf('?') < 0) {
+            attributes = with(attributes, Exchanges.METHOD, route.method());
+        } else {
+            int slash = target.lastIndexOf('/');
+            if (slash <= 1 || slash == target.length() - 1 || target.charAt(0) != '/')
+                throw new RejectedException(200, GrpcStatus.unimplemented("malformed method name: \"" + target + "\""));
+            uri = grpcUri(target);
+        }
+        return new org.apache.pekko.http.scaladsl.model.HttpRequest(
+                org.apache.pekko.http.scaladsl.model.HttpMethods.POST(),
+                uri.asScala(),
+                CollectionConverters.asScala((List<org.apache.pekko.http.scaladsl.model.HttpHeader>) (List<?>) headers)
+                        .toList(),
+                attributes,
+                (org.apache.pekko.http.scaladsl.model.RequestEntity) body.apply(GrpcResponses.GRPC),
+                connection.protocol());
+    }
+
+    @SuppressWarnings("unchecked") // Scala's signature loses the type of the map
+    private static Map<AttributeKey<?>, Object> with(
+            Map<AttributeKey<?>, ?> attributes, org.apache.pekko.http.javadsl.model.AttributeKey<?> key, Object value) {
+        return (Map<AttributeKey<?>, Object>) attributes.updated((AttributeKey<?>) key, value);
+    }
+
+    /** In gRPC the path is the name {@code /service/method}, not a URL, and the authority is ignored. */
+    static Uri grpcUri(String name) {
+        int slash = name.lastIndexOf('/');
+        return UNKNOWN_HOST.addPathSegment(name.substring(1, slash)).addPathSegment(name.substring(slash + 1));
     }
 
     private Uri uri(boolean secure) {

@@ -221,7 +221,7 @@ class Http1Test {
 
     @Test
     void clientClosesItsSideWhileItsWorkIsQueued_getsTheResponse() throws IOException {
-        send("POST /v3/actd/usage HTTP/1.0\r\nContent-Length: 2\r\n\r\n{}");
+        send("POST /v3/maintenance/hash HTTP/1.0\r\nContent-Length: 2\r\n\r\n{}");
         socket.shutdownOutput();
         var response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
         assertTrue(response.contains("revision"), response);

@@ -2,6 +2,8 @@ package io.actd.grpc.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.actd.requests.Caller;
+import io.actd.statemachine.operation.Operation.Priority;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -18,7 +20,11 @@ class RequestHeadTest {
         var template = HttpRequest.create()
                 .withProtocol((HttpProtocol) HttpProtocols.getForKey("HTTP/2.0").get());
         return new RequestHead(method, target, ca, List.of(Map.entry("content-type", type)))
-                .toRequest(template, parsed -> HttpEntities.create(parsed, new byte[0]));
+                .toRequest(
+                        template,
+                        Caller.MEMBER.origin(),
+                        new RequestClassifier.Route(Priority.NORMAL, 0),
+                        parsed -> HttpEntities.create(parsed, new byte[0]));
     }
 
     @ParameterizedTest
