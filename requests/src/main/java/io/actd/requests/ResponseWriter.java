@@ -3,10 +3,10 @@ package io.actd.requests;
 import io.actd.persistence.mvcc.Encoding;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
@@ -23,8 +23,11 @@ public final class ResponseWriter {
     private final ResponseFormat format;
     private final Materializer materializer;
 
-    /** The rest of the response that is being written. */
+    // What is left of the batch: the parts of the response that is being written, and the responses after it. Guarded
+    // by this.
     private final Queue<Encoding> parts = new ArrayDeque<>(0);
+    private final Queue<ResponseBody> responses = new ArrayDeque<>(0);
+    private boolean failed;
 
     /** Creates the writer of one stream. */
     public ResponseWriter(ResponseSink sink, ResponseFormat format, Materializer materializer) {
@@ -42,8 +45,16 @@ public final class ResponseWriter {
     }
 
     /** Returns a source that writes all these responses, and emits nothing. */
-    public Source<Void, NotUsed> writeAll(Source<ResponseBody, NotUsed> responses) {
-        return responses.mapAsync(1, response -> write(List.of(response)));
+    public Source<Void, NotUsed> writeAll(Source<ResponseBody, NotUsed> stream) {
+        return stream.mapAsync(1, response -> write(List.of(response))).mapError(Throwable.class, this::onFailure);
+    }
+
+    /** No budget accounts for the responses of a call that has failed, so they must not wait for a client that does not read. */
+    private synchronized Throwable onFailure(Throwable failure) {
+        failed = true;
+        parts.clear();
+        responses.clear();
+        return failure;
     }
 
     /**
@@ -52,35 +63,38 @@ public final class ResponseWriter {
      *
      * @param batch responses that are in memory, or a single one that is {@link ResponseBody.Streamed}
      */
-    public CompletableFuture<Void> write(List<ResponseBody> batch) {
-        return batch.getFirst() instanceof ResponseBody.Streamed stored
-                ? stored.writeTo(sink, format)
-                        .run(materializer)
-                        .<Void>thenApply(done -> null)
-                        .toCompletableFuture()
-                : writeRest(batch.iterator());
+    public synchronized CompletableFuture<Void> write(List<ResponseBody> batch) {
+        if (batch.getFirst() instanceof ResponseBody.Streamed stored)
+            return stored.writeTo(sink, format)
+                    .run(materializer)
+                    .toCompletableFuture()
+                    .thenApply(done -> null);
+        if (!failed) responses.addAll(batch);
+        return writeRest();
     }
 
-    private CompletableFuture<Void> writeRest(Iterator<ResponseBody> responses) {
+    private synchronized CompletableFuture<Void> writeRest() {
+        if (failed) return CompletableFuture.failedFuture(new RpcException(GrpcStatus.CONTEXT_CANCELED));
         while (true) {
-            var written = writeBuffer(responses);
-            if (parts.isEmpty() && !responses.hasNext()) return written;
+            var written = writeBuffer();
+            if (parts.isEmpty() && responses.isEmpty()) return written;
             // The future completes on an event loop, which is no place to encode a large response.
-            if (written.state() != CompletableFuture.State.SUCCESS)
-                return written.thenComposeAsync(done -> writeRest(responses), materializer.executionContext());
+            if (written.state() != Future.State.SUCCESS)
+                return written.thenComposeAsync(done -> writeRest(), materializer.executionContext());
         }
     }
 
-    private CompletableFuture<Void> writeBuffer(Iterator<ResponseBody> responses) {
+    private CompletableFuture<Void> writeBuffer() {
+        boolean chunkPerMessage = format.needsChunkPerMessage();
         var buffer = new ArrayList<Encoding>();
         int bytes = 0;
         do {
-            if (parts.isEmpty()) parts.addAll(responses.next().encode(format));
+            if (parts.isEmpty()) parts.addAll(responses.remove().encode(format));
             buffer.add(parts.remove());
             bytes += buffer.getLast().length();
-        } while (bytes < BUFFER_BYTES && (!parts.isEmpty() || (responses.hasNext() && !format.needsChunkPerMessage())));
-        long remainingBytes = 0;
-        if (format.needsChunkPerMessage()) for (var part : parts) remainingBytes += part.length();
+        } while (bytes < BUFFER_BYTES && (!parts.isEmpty() || (!responses.isEmpty() && !chunkPerMessage)));
+        long remainingBytes =
+                chunkPerMessage ? parts.stream().mapToLong(Encoding::length).sum() : 0;
         return sink.write(Encoding.concat(buffer), remainingBytes);
     }
 }

@@ -7,7 +7,8 @@
  *                                                                    └─ Http1Handler [→ WebSocketHandler] ┘
  * </pre>
  *
- * <p>The state of a connection is confined to its event loop.
+ * <p>An {@code Exchange} is one request with its response. Its {@code Admission} finds memory for the request, and its
+ * {@code ResponseSender} writes the response. The state of a connection is confined to its event loop.
  */
 @NullMarked
 package io.actd.grpc.transport;

@@ -1,7 +1,6 @@
 package io.actd.requests.kv;
 
 import com.google.common.cache.CacheBuilder;
-import com.google.common.primitives.Bytes;
 import com.google.protobuf.Message;
 import io.actd.actors.watch.DeferredWatchResponse;
 import io.actd.persistence.backend.BackendClosedException;
@@ -16,7 +15,7 @@ import io.actd.requests.RpcException;
 import io.actd.requests.Shared;
 import io.actd.statemachine.operation.Operation;
 import java.lang.ref.SoftReference;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +67,7 @@ record StoredEvents(DeferredWatchResponse response, Call call) implements Respon
         return Source.unfoldAsync(
                 new Cursor(format),
                 cursor -> CompletableFuture.supplyAsync(
-                        () -> Optional.ofNullable(cursor.next()).map(part -> Pair.create(cursor, Encoding.of(part))),
+                        () -> Optional.ofNullable(cursor.next()).map(part -> Pair.create(cursor, part)),
                         call.executor(Operation.Work.CHUNK)));
     }
 
@@ -92,20 +91,24 @@ record StoredEvents(DeferredWatchResponse response, Call call) implements Respon
         }
 
         /** The next part; null at the end. Blocking I/O. */
-        byte @Nullable [] next() {
+        @Nullable
+        Encoding next() {
             byte[] bytes = encoded.get();
             while (bytes == null && position != DeferredWatchResponse.END) bytes = read();
             if (bytes == null) return null;
             int length = Math.min(CHUNK_BYTES, bytes.length - offset);
-            var part = Arrays.copyOfRange(bytes, offset, offset + length);
-            if (offset == 0) part = Bytes.concat(prefix, part);
+            var part = new ArrayList<Encoding>();
+            if (offset == 0) part.add(Encoding.of(prefix));
+            part.add(Encoding.of(bytes, offset, length));
             offset += length;
-            if (offset < bytes.length) return part;
-            prefix = encoding.separator();
-            position = nextPosition;
-            offset = 0;
-            encoded.clear();
-            return position == DeferredWatchResponse.END ? Bytes.concat(part, encoding.end()) : part;
+            if (offset == bytes.length) {
+                prefix = encoding.separator();
+                position = nextPosition;
+                offset = 0;
+                encoded.clear();
+            }
+            if (position == DeferredWatchResponse.END) part.add(Encoding.of(encoding.end()));
+            return Encoding.concat(part);
         }
 
         /** Returns null if the chunk has no event, in which case it is skipped. The last chunk always has one. */

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * Connects one Watch RPC to its {@link WatchStream}. The stage passes the client's requests to that actor, and emits nothing: the actor
  * writes its responses itself, one batch at a time, and so learns how fast the client reads (spec W-32).
  *
- * <p>The stream and each watch are charged to the caller's memory for watchers, a watch from the arrival of
- * its request until it is cancelled.
+ * <p>The stream and each of its watches are charged to the caller's memory. A watch is charged from the arrival of its request until
+ * it is cancelled.
  *
  * <p>The client's half-close does not close the stream (spec W-34). However the RPC terminates, the actor receives
  * {@link WatchStream.Closed} once, even if it is created only afterwards.
@@ -133,10 +133,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
                 failStage(new RpcException(EtcdError.TOO_MANY_WATCHES));
                 return;
             }
-            opened.whenComplete((ref, failure) -> {
-                if (failure == null) onOpened.invoke(ref);
-                else onFailed.invoke(failure);
-            });
+            opened.thenAccept(onOpened::invoke);
             call.member().watchHub().tell(new WatchHub.Open(this, opened));
         }
 
