@@ -95,7 +95,6 @@ class PreviousFilesIT {
     private static void assertHasEverything(ServerConfig config) {
         try (var member = SERVERS.launch(config).awaitReady();
                 var client = member.connect()) {
-            member.log().await("updated cluster version", Await.TIMEOUT);
             assertEquals(firstRevision, putOnce(client));
             assertEquals(keyValues, client.all(0).getKvsList());
             assertEquals(

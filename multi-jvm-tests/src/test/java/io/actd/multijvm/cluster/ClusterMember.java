@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** A member of a {@link FaultCluster}. It counts the faults that a test injects, and must not exit for any other reason. */
 public final class ClusterMember extends ServerProcess {
     private static final Pattern NO_SPACE = Pattern.compile("No space left on device");
-    private static final Pattern DOWNGRADE =
-            Pattern.compile("invalid downgrade; server version is lower than determined cluster version");
     private static final Pattern DISK_ERROR = Pattern.compile("Input/output error");
 
     /** The devices that a member has instead of the host's. Each is null unless the test has asked for it. */
@@ -238,11 +236,4 @@ public final class ClusterMember extends ServerProcess {
      * Starts the member with the previous build, which must exit because the cluster has a newer version. Then restores
      * the current build.
      */
-    public void assertDowngradeRejected() {
-        ServerUnderTest present = config().target();
-        relaunch(config().as(ServerUnderTest.PREVIOUS_ACTD));
-        assertFalse(awaitReadyOrExit(), this + " serves on the data of a later version");
-        awaitExitLogging(DOWNGRADE);
-        restartAs(present);
-    }
 }

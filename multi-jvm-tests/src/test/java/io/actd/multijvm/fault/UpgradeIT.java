@@ -5,18 +5,15 @@ import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import io.actd.multijvm.server.ServerUnderTest;
-import io.actd.protocol.EtcdError;
-import io.actd.protocol.extension.ExtensionGrpc;
-import io.actd.protocol.extension.QuotaSetRequest;
-import io.actd.protocol.extension.RoleQuota;
-import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A cluster of the previous release is upgraded member by member (spec OP-53). */
+/**
+ * A cluster of the previous release is upgraded member by member (spec OP-53). This build has no feature that the previous release
+ * lacks. Once it has one, this test should also send a new command during and after the upgrade.
+ */
 @Tag("slow")
 class UpgradeIT {
     private static final int WRITES = 50;
@@ -25,7 +22,7 @@ class UpgradeIT {
     final FaultCluster cluster = new FaultCluster().withPreviousBuild();
 
     @Test
-    void rollingUpgradeUnderLoad_isReversibleUntilComplete() {
+    void rollingUpgradeUnderLoad_membersOfBothReleasesLeadAndFollow() {
         // With so short a log, an empty member receives a snapshot.
         Load load = cluster.start(3, "--snapshot-catchup-entries=5").lightLoad(Duration.ofMillis(100));
         ClusterMember first = cluster.member(0);
@@ -44,7 +41,6 @@ class UpgradeIT {
         third.loseDisk();
         awaitSnapshot(third);
         load.awaitWrites(WRITES);
-        awaitNewCommand(first, EtcdError.NOT_CAPABLE.text());
 
         switchBuild(ServerUnderTest.PREVIOUS_ACTD, second, load);
         switchBuild(ServerUnderTest.ACTD, third, load);
@@ -52,10 +48,6 @@ class UpgradeIT {
         load.awaitWrites(WRITES);
 
         switchBuild(ServerUnderTest.ACTD, second, load);
-        cluster.members().forEach(member -> awaitNewCommand(member, "OK"));
-        load.awaitWrites(WRITES);
-        first.stop();
-        first.assertDowngradeRejected();
     }
 
     private static void switchBuild(ServerUnderTest build, ClusterMember member, Load load) {
@@ -66,20 +58,5 @@ class UpgradeIT {
 
     private static void awaitSnapshot(ClusterMember member) {
         member.log().await("applied snapshot", Await.TIMEOUT);
-    }
-
-    /** Sends a command that the previous release does not know, until it has this outcome. */
-    private static void awaitNewCommand(ClusterMember member, String outcome) {
-        var request = QuotaSetRequest.newBuilder()
-                .setRoleQuota(RoleQuota.newBuilder().setRole("none"))
-                .build();
-        Await.pollSlowly(member + " responds " + outcome, () -> {
-            try (var client = member.connect()) {
-                client.call(ExtensionGrpc.getQuotaSetMethod(), request);
-                return Optional.of("OK").filter(outcome::equals);
-            } catch (StatusRuntimeException e) {
-                return Optional.ofNullable(e.getStatus().getDescription()).filter(outcome::equals);
-            }
-        });
     }
 }
