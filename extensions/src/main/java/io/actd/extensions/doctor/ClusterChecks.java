@@ -5,6 +5,7 @@ import static io.actd.extensions.doctor.Findings.quoted;
 
 import com.google.protobuf.ByteString;
 import io.actd.extensions.timeline.Observation;
+import io.actd.extensions.timetravel.MassDelete;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.ClusterEvent;

@@ -2,6 +2,7 @@ package io.actd.extensions.doctor;
 
 import io.actd.extensions.timeline.Observation;
 import io.actd.extensions.timeline.Timeline;
+import io.actd.extensions.timetravel.MassDelete;
 import io.actd.extensions.timetravel.UndoableDeletes;
 import io.actd.protocol.Feature;
 import io.actd.protocol.extension.ClusterStatusResponse;

@@ -1,6 +1,7 @@
 package io.actd.extensions.doctor;
 
 import io.actd.extensions.timeline.Observation;
+import io.actd.extensions.timetravel.MassDelete;
 import io.actd.protocol.extension.ClusterEvent;
 import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.Finding;

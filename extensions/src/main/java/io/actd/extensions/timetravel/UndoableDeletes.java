@@ -1,7 +1,6 @@
 package io.actd.extensions.timetravel;
 
 import com.google.protobuf.ByteString;
-import io.actd.extensions.doctor.MassDelete;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.statemachine.operation.Permissions;

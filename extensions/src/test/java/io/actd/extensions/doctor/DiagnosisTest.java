@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.extensions.timeline.Observation;
+import io.actd.extensions.timetravel.MassDelete;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.ClusterEvent;
 import io.actd.protocol.extension.ClusterStatusResponse;

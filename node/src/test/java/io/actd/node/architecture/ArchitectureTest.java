@@ -17,6 +17,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import io.actd.node.extension.Extensions;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.RandomAccessFile;
@@ -48,6 +49,7 @@ class ArchitectureTest {
     private static final String STATE_MACHINE = "io.actd.statemachine..";
     private static final String ACTORS = "io.actd.actors..";
     private static final String REQUESTS = "io.actd.requests..";
+    private static final String EXTENSIONS = "io.actd.extensions";
     private static final String BBOLT = "io.actd.persistence.bbolt..";
 
     /** Maven rules out cycles between modules, so this also keeps the server's packages in their order. */
@@ -110,6 +112,73 @@ class ArchitectureTest {
                         .filter(edge ->
                                 Graphs.reachableNodes(imports, edge.target()).contains(edge.source()))
                         .toList());
+    }
+
+    /** Maven keeps the other modules of the core from seeing an extension, because they are built before it. */
+    @Test
+    void node_namesExtensionsOnlyInItsList() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(EXTENSIONS + "..")
+                .and()
+                .doNotBelongToAnyOf(Extensions.class)
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(EXTENSIONS + ".*..")
+                .check(SERVER);
+    }
+
+    @Test
+    void modulesOfTheCore_dependOnlyOnEarlierOnes() {
+        var order = List.of(
+                "protocol", "raft", "persistence", "statemachine", "actors", "requests", "grpc", "extensions", "node");
+        for (int i = 1; i < order.size(); i++) {
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(order.stream()
+                            .limit(i)
+                            .map(name -> "io.actd." + name + "..")
+                            .toArray(String[]::new))
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.actd." + order.get(i) + "..")
+                    .check(SERVER);
+        }
+    }
+
+    @Test
+    void extensionsOtherThanConsoleAndDoctor_doNotUseEachOther() {
+        SlicesRuleDefinition.slices()
+                .matching(EXTENSIONS + ".(*)..")
+                .should()
+                .notDependOnEachOther()
+                .ignoreDependency(
+                        JavaClass.Predicates.resideInAnyPackage(EXTENSIONS + ".console..", EXTENSIONS + ".doctor.."),
+                        DescribedPredicate.alwaysTrue())
+                .check(SERVER);
+    }
+
+    @Test
+    void eachPackageOfExtensions_isListedOnceAndDescribed() {
+        var directory = ROOT.resolve("extensions/src/main/java/io/actd/extensions");
+        var packages = files(directory, ".java").stream()
+                .map(directory::relativize)
+                .filter(file -> file.getNameCount() > 1)
+                .map(file -> file.getName(0).toString())
+                .distinct()
+                .sorted()
+                .toList();
+        var listed = Extensions.ALL.stream()
+                .map(extension -> extension.getClass().getPackageName().substring(EXTENSIONS.length() + 1))
+                .sorted();
+        assertEquals(packages, listed.toList());
+        var overview = read(ROOT.resolve("ARCHITECTURE.md"));
+        for (var name : packages) {
+            assertTrue(
+                    read(directory.resolve(name).resolve("package-info.java")).startsWith("/**"),
+                    name + " has no description");
+            assertTrue(overview.contains("\n| `" + name + "` |"), name + " is missing from ARCHITECTURE.md");
+        }
     }
 
     @Test
@@ -187,7 +256,13 @@ class ArchitectureTest {
 
     /** The code that the simulation runs, which must be deterministic. */
     private static DescribedPredicate<JavaClass> simulated() {
-        return JavaClass.Predicates.resideInAnyPackage(RAFT, PERSISTENCE, STATE_MACHINE, ACTORS, REQUESTS)
+        return JavaClass.Predicates.resideInAnyPackage(
+                        RAFT,
+                        PERSISTENCE,
+                        STATE_MACHINE,
+                        ACTORS,
+                        REQUESTS,
+                        EXTENSIONS + ".(managed|quota|requestid|timetravel|timeline)..")
                 .and(DescribedPredicate.not(
                         JavaClass.Predicates.resideInAnyPackage("io.actd.persistence.environment..", BBOLT)))
                 .as("simulated code");

@@ -89,6 +89,11 @@ public record Plan(
         return Math.floorMod(seed, 7) == 0 ? managed(seed) : mixed(seed, membersOf(seed));
     }
 
+    /** Returns whether the members have their extensions. In one mixed plan in eleven they have only what etcd has. */
+    public boolean hasExtensions() {
+        return !scenario.isEmpty() || managed != null || Math.floorMod(seed, 11) != 10;
+    }
+
     /** Returns the plan of a seed with managed membership: three or five voters, two or three more hosts, and a random mix of faults. */
     public static Plan managed(long seed) {
         var random = new SplittableRandom(~seed);

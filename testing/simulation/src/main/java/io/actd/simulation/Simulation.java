@@ -116,7 +116,7 @@ public final class Simulation {
         this.stability = new StabilityTracker(queue::now);
         this.liveness = new LivenessChecker(queue::now, stability::faultFreeSinceNanos, hosts, this::reportViolation);
         this.invariants = new RaftInvariants(hosts, this::onLeaderElected, this::reportViolation);
-        this.appliedStates = new AppliedStateChecker(hosts, this::reportViolation);
+        this.appliedStates = new AppliedStateChecker(hosts, plan.hasExtensions(), this::reportViolation);
         this.changes = new MemberChanges(hosts, queue, random.split(), stability);
         this.corruptions = new DiskCorruptions(hosts, changes, queue, random.split(), stability, this::onUnrecoverable);
         this.lostDisks = new LostDisks(hosts, changes, corruptions, queue, stability);
@@ -344,6 +344,7 @@ public final class Simulation {
                 case NO_IDENTITIES -> host.ignoreDiskIdentity();
             }
             if (isMixedSeed(4, 5)) host.useSmallBudgets();
+            if (!plan.hasExtensions()) host.omitExtensions();
             hosts.add(host);
         }
         hosts.subList(managedPlan == null ? plan.members() : managedPlan.processes(), hosts.size())
@@ -450,9 +451,9 @@ public final class Simulation {
             watches = new WatchWorkload(settings.watchStreams(), context);
             clients.add(new Compactor(context, watches.log()::seenRevision, settings.compactEveryNanos()));
             if (isMixedSeed(1, 4)) clients.add(new ExpiringPutClient(context));
-            if (isMixedSeed(2, 4)) clients.add(new UndoClient(context));
+            if (plan.hasExtensions() && isMixedSeed(2, 4)) clients.add(new UndoClient(context));
             // The second kind of seed has authentication.
-            if (isMixedSeed(3, 4) || isMixedSeed(5, 8)) clients.add(new QuotaClient(context));
+            if (plan.hasExtensions() && (isMixedSeed(3, 4) || isMixedSeed(5, 8))) clients.add(new QuotaClient(context));
             if (isMixedSeed(2, 6)) clients.add(new Aggressor(context));
             if (isMixedSeed(1, 3)) {
                 for (int i = 0; i < LOCK_CLIENTS; i++) clients.add(new LockClient(context));
@@ -466,7 +467,7 @@ public final class Simulation {
 
         /** A request ID belongs to a user, so it does not protect a retry across {@code auth enable}. */
         private boolean mayRetry() {
-            return permissionClient == null || permissionClient.isAuthEnabled();
+            return plan.hasExtensions() && (permissionClient == null || permissionClient.isAuthEnabled());
         }
 
         /** Starts another client, which calls only this host and makes no long pauses. */

@@ -1,6 +1,7 @@
 package io.actd.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.simulation.check.CoverageEvent;
@@ -93,6 +94,13 @@ class SimulationTest {
                 CoverageEvent.USAGE_READ,
                 CoverageEvent.LOCK_CONTENDED,
                 CoverageEvent.RANGE_STREAMED)) assertTrue(summary.times(event) > 0, event + " never occurred");
+    }
+
+    @Test
+    void membersWithoutExtensions_violateNoInvariant() {
+        var plan = Plan.mixed(10, 3);
+        assertFalse(plan.hasExtensions());
+        assertNoneFailed(run(List.of(plan).iterator(), false));
     }
 
     @Test

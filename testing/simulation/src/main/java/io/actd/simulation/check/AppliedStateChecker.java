@@ -29,20 +29,22 @@ public final class AppliedStateChecker {
      * @param tablesHash the hash of leases, members, voters, managed membership, and quotas with their usage
      */
     record State(long term, long revision, long compactedRevision, int tablesHash) {
-        static State of(StateMachine stateMachine) {
+        static State of(StateMachine stateMachine, boolean hasExtensions) {
             var store = stateMachine.store();
-            var quotas = Stream.<Message>concat(
-                            QuotaTable.of(stateMachine.current()).list(null).stream(),
-                            QuotaTable.of(stateMachine.current()).roles().stream())
-                    .map(Message::toByteString)
-                    .toList();
             int tablesHash = Objects.hash(
                     stateMachine.leases().all(),
                     stateMachine.members().all(),
                     stateMachine.membership(),
-                    ManagedTable.of(stateMachine.current()).get(),
-                    quotas);
+                    hasExtensions ? extensionsHash(stateMachine) : 0);
             return new State(stateMachine.appliedTerm(), store.revision(), store.compactedRevision(), tablesHash);
+        }
+
+        private static int extensionsHash(StateMachine stateMachine) {
+            var quotas = QuotaTable.of(stateMachine.current());
+            var records = Stream.<Message>concat(quotas.list(null).stream(), quotas.roles().stream());
+            return Objects.hash(
+                    ManagedTable.of(stateMachine.current()).get(),
+                    records.map(Message::toByteString).toList());
         }
     }
 
@@ -52,13 +54,15 @@ public final class AppliedStateChecker {
     private record Progress(StateMachine stateMachine, long index, long revision) {}
 
     private final List<Host> hosts;
+    private final boolean hasExtensions;
     private final Consumer<String> onViolation;
     private final Map<Long, Observation<State>> states = new HashMap<>(); // by index
     private final Map<Long, Observation<Integer>> changes = new HashMap<>(); // by revision
     private final Map<Host, Progress> last = new HashMap<>();
 
     /** Creates a checker that reports each divergence among {@code hosts} to {@code onViolation}. */
-    public AppliedStateChecker(List<Host> hosts, Consumer<String> onViolation) {
+    public AppliedStateChecker(List<Host> hosts, boolean hasExtensions, Consumer<String> onViolation) {
+        this.hasExtensions = hasExtensions;
         this.hosts = hosts;
         this.onViolation = onViolation;
     }
@@ -76,7 +80,7 @@ public final class AppliedStateChecker {
     }
 
     private void check(Host host, StateMachine state, @Nullable Progress before) {
-        checkState(host.name(), state.appliedIndex(), State.of(state));
+        checkState(host.name(), state.appliedIndex(), State.of(state, hasExtensions));
         var store = state.store();
         long from = Math.max(store.compactedRevision(), before == null ? 0 : before.revision()) + 1;
         try {

@@ -79,6 +79,7 @@ public final class Host {
     private final FaultyDisk disk;
     private final HostClock clock = new HostClock();
     private final ClientPort clientPort = new ClientPort();
+    private FlagTable flagTable = FLAG_TABLE;
     private final CrashInjector crashes = new CrashInjector(this);
 
     /** The configuration on the command line; a replaced member runs with another id. */
@@ -187,7 +188,7 @@ public final class Host {
 
     /** Returns the command line from which the extensions of the next process are set up. */
     FlagValues extensionFlags() {
-        if (managed == null) return new FlagValues(FLAG_TABLE);
+        if (managed == null) return new FlagValues(flagTable);
         var arguments = List.of(
                 "--name=" + name,
                 "--initial-advertise-peer-urls=" + addresses.advertised(),
@@ -199,7 +200,7 @@ public final class Host {
                 "--voter-grace-period=" + managed.getVoterGraceMillis() + "ms",
                 "--replica-grace-period=" + managed.getReplicaGraceMillis() + "ms");
         try {
-            return CommandLine.parse(FLAG_TABLE, arguments);
+            return CommandLine.parse(flagTable, arguments);
         } catch (UsageException | ConfigException e) {
             throw new IllegalStateException(e);
         }
@@ -347,6 +348,11 @@ public final class Host {
     /** Gives later processes so little memory for calls, proposals and responses that they shed load. */
     public void useSmallBudgets() {
         smallBudgets = true;
+    }
+
+    /** Starts later processes with an empty list of extensions. */
+    public void omitExtensions() {
+        flagTable = FlagTable.load(List.of());
     }
 
     /** Returns whether the member is expected to shed load. */

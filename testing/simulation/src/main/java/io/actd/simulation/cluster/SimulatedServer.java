@@ -43,6 +43,7 @@ public final class SimulatedServer {
 
     private final VirtualProcess process;
     private final Materializer materializer;
+    private final RpcMethods methods;
     private final RequestProcessor processor;
 
     SimulatedServer(
@@ -52,6 +53,7 @@ public final class SimulatedServer {
             Duration electionTimeout,
             ApiExtensions extensions) {
         this.process = process;
+        this.methods = extensions.methods();
         this.materializer = materializer;
         var settings = new RequestSettings(
                 "simulated", electionTimeout, LIMITS, true, AuthConfig.DEFAULTS, new PlainPasswords());
@@ -87,7 +89,10 @@ public final class SimulatedServer {
      */
     @SuppressWarnings("unchecked") // the message has the type that its method takes
     public CompletableFuture<Message> call(RpcRequest request, long timeoutNanos, CompletableFuture<Done> cancelled) {
-        var method = (RpcMethod<Message>) request.method();
+        // As a transport does, this finds the method by its name, because an extension may have replaced it.
+        var name = request.method().descriptor();
+        var method = (RpcMethod<Message>) Objects.requireNonNull(
+                methods.of(name.getService().getFullName()).get(name.getName()));
         var caller = new Caller(
                 origin(cancelled),
                 new Caller.Credentials.Trusted(request.user()),

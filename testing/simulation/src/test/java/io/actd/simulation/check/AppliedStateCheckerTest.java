@@ -17,7 +17,7 @@ class AppliedStateCheckerTest {
     private static final State STATE = new State(2, 10, 5, 1);
 
     private final List<String> violations = new ArrayList<>();
-    private final AppliedStateChecker states = new AppliedStateChecker(List.of(), violations::add);
+    private final AppliedStateChecker states = new AppliedStateChecker(List.of(), true, violations::add);
 
     @Test
     void identicalStates_areAccepted() {
@@ -80,7 +80,7 @@ class AppliedStateCheckerTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             violations.clear();
             var random = new SplittableRandom(seed);
-            var checker = new AppliedStateChecker(List.of(), violations::add);
+            var checker = new AppliedStateChecker(List.of(), true, violations::add);
             var checkedIndices = new ArrayList<Long>();
             for (int member = 1; member <= 3; member++) {
                 for (long index = 1; index < 100; index += 1 + random.nextInt(3)) {

@@ -1,4 +1,4 @@
-package io.actd.extensions.doctor;
+package io.actd.extensions.timetravel;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
