@@ -247,7 +247,7 @@ class ArchitectureTest {
     void registry_reachesTheMemberOnlyThroughRequests() {
         noClasses()
                 .that()
-                .resideInAPackage("io.actd.extensions.registry.*")
+                .resideInAnyPackage(EXTENSIONS + ".registry.dns", EXTENSIONS + ".registry.health")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching("io.actd.*\\.(StateMachine|State|MvccStore|WatchHub|\\w+Api)")

@@ -13,6 +13,7 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.metrics.NodeMetrics;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -57,6 +58,16 @@ class DocumentedNamesTest {
         var scrape = new NodeMetrics(NodeConfig.parse(Map.of())).api().exposition(Format.TEXT);
         used.removeAll(matches(Pattern.compile("(?m)^(process_\\w+) "), new String(scrape, StandardCharsets.UTF_8)));
         assertEquals(new TreeSet<>(), used);
+    }
+
+    @Test
+    void architectureOverview_namesExistingTypes() {
+        var named = matches(Pattern.compile("`([A-Z][a-z]\\w+)`"), read(ROOT.resolve("ARCHITECTURE.md")));
+        assertFalse(named.isEmpty());
+        var files = new ArrayList<>(CODE);
+        files.addAll(sources("src/test", "ArchitectureTest.java"));
+        named.removeAll(matches(Pattern.compile("\\b(?:class|interface|record|enum) (\\w+)"), files));
+        assertEquals(new TreeSet<>(), named);
     }
 
     private static SortedSet<String> firstColumn(String page) {
