@@ -64,6 +64,9 @@ public sealed interface MemberEvent {
     /** A peer has shut down gracefully. */
     record PeerLeft(PeerProto.Leaving lastMessage) implements MemberEvent {}
 
+    /** A member of another cluster, or of another incarnation of this one, has answered at these peer URLs or has claimed them. */
+    record OtherIncarnationSeen(List<String> peerUrls) implements MemberEvent {}
+
     /**
      * An event that an extension has published for other extensions. It is a message of the module {@code protocol}, so that the
      * extensions do not have to import each other.

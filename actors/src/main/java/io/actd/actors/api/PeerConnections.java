@@ -3,11 +3,8 @@ package io.actd.actors.api;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.ServerVersion;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -22,16 +19,6 @@ public final class PeerConnections {
      * @param disconnects how often the peer disconnected before {@code firstNanos}
      */
     private record Activity(long firstNanos, long lastNanos, long disconnects) {}
-
-    /** How long the address of another incarnation is remembered. It must be longer than the interval at which it is seen again. */
-    private static final Duration OTHER_INCARNATION_TTL = Duration.ofSeconds(30);
-
-    // Any process that reaches the peer port can claim addresses.
-    private static final int MAX_OTHER_INCARNATIONS = 16;
-    private static final int MAX_ADDRESS_CHARS = 300;
-
-    /** The clock time at which another incarnation was last seen, by address. Guarded by itself. */
-    private final Map<String, Long> otherIncarnations = new TreeMap<>();
 
     private final ConcurrentHashMap<Long, Activity> byPeer = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, ServerVersion> versions = new ConcurrentHashMap<>();
@@ -85,25 +72,6 @@ public final class PeerConnections {
     /** Null if the peer has announced no version, or is disconnected and so may return with an older one. */
     public @Nullable ServerVersion versionOf(long peer) {
         return isConnected(peer) ? versions.get(peer) : null;
-    }
-
-    /** Records that a member of another cluster or cluster incarnation has answered at this peer URL, or has dialed from it. */
-    public void recordOtherIncarnation(String address) {
-        synchronized (otherIncarnations) {
-            var known = otherIncarnations();
-            if (address.length() <= MAX_ADDRESS_CHARS
-                    && (known.size() < MAX_OTHER_INCARNATIONS || known.contains(address)))
-                otherIncarnations.put(address, clock.nanoTime());
-        }
-    }
-
-    /** Returns the peer URLs at which another incarnation was seen in the last 30 seconds, sorted; at most 16. */
-    public List<String> otherIncarnations() {
-        synchronized (otherIncarnations) {
-            long now = clock.nanoTime();
-            otherIncarnations.values().removeIf(seen -> now - seen > OTHER_INCARNATION_TTL.toNanos());
-            return List.copyOf(otherIncarnations.keySet());
-        }
     }
 
     /** Stops tracking all peers that are not in this set. */

@@ -1,6 +1,7 @@
 package io.actd.actors.bootstrap;
 
 import com.google.common.base.Ascii;
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.bootstrap.StartProtocol.Effect;
 import io.actd.actors.bootstrap.StartProtocol.Event;
 import io.actd.actors.bootstrap.StartProtocol.Query;
@@ -236,7 +237,7 @@ public final class StartDriver {
             case StartProtocol.Introduce(var found) -> member().introduce(found);
             case StartProtocol.ChangeMembers(var change) -> member().changeMembers(change, outcome -> {});
             case StartProtocol.ReportOtherCluster(var address) ->
-                member().connections().recordOtherIncarnation(address);
+                member().listener().onEvent(new MemberEvent.OtherIncarnationSeen(List.of(address)));
             case StartProtocol.Serve serve -> host.serve();
             case StartProtocol.Warn(var message, var fields) -> {
                 var line = log.atWarn();

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "doctor",
         description = {
-            "Shows what is wrong with the cluster, the evidence, and how to fix it.",
+            "Shows what is wrong with the cluster, the evidence, and how to fix it. Needs actd.",
             "",
             "It changes nothing and needs no quorum. One reachable endpoint reports on all members. The exit status is 1 if there is a finding."
         })
@@ -39,22 +39,13 @@ final class DoctorCommand extends ClientCommand {
     @Option(names = "--events", description = "number of recent events to show (default 10)")
     int events = 10;
 
-    /** @param complete false if the server has no Diagnose, so that only its status was checked */
-    private record Result(DiagnoseResponse response, boolean complete) {
-        boolean lacksLeader() {
-            return response.getFindingsList().stream()
-                    .map(Finding::getCheck)
-                    .anyMatch(Set.of("no-quorum", "no-leader")::contains);
-        }
-    }
-
     @Override
     int run() {
         requireArgs(0, 0, "doctor takes no arguments");
         requireFormat("simple", "json");
         if (events < 0) throw badArguments("--events must not be negative");
         var settings = flags().settings();
-        var calls = new LinkedHashMap<URI, Future<Result>>();
+        var calls = new LinkedHashMap<URI, Future<DiagnoseResponse>>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var endpoint : settings.endpoints())
                 calls.put(endpoint, threads.submit(() -> diagnose(settings.withEndpoint(endpoint))));
@@ -63,8 +54,9 @@ final class DoctorCommand extends ClientCommand {
         var best = calls.values().stream()
                 .filter(call -> call.state() == Future.State.SUCCESS)
                 .map(Future::resultNow)
-                .min(Comparator.comparing(Result::lacksLeader).thenComparing(result -> !result.complete));
-        var response = best.map(Result::response).orElse(DiagnoseResponse.getDefaultInstance());
+                .min(Comparator.comparing(DoctorCommand::lacksLeader));
+        if (best.isEmpty()) calls.values().forEach(DoctorCommand::requireActd);
+        var response = best.orElse(DiagnoseResponse.getDefaultInstance());
         var findings = new ArrayList<>(response.getFindingsList());
         calls.forEach((endpoint, call) -> {
             if (call.state() == Future.State.FAILED)
@@ -73,35 +65,32 @@ final class DoctorCommand extends ClientCommand {
         compareClusters(calls).ifPresent(findings::addFirst);
         if (best.isEmpty()) explainFailures(findings);
         var recent = response.getEventsList().stream().limit(events).toList();
-        boolean complete = best.filter(Result::complete).isPresent();
-        if (format().equals("json")) printJson(findings, recent, complete);
-        else printText(findings, recent, best.isPresent() && !complete);
+        if (format().equals("json")) printJson(findings, recent, best.isPresent());
+        else printText(findings, recent);
         return findings.isEmpty() ? 0 : CommandException.ERROR;
     }
 
-    private static Result diagnose(RpcClient.Settings settings) {
+    private static DiagnoseResponse diagnose(RpcClient.Settings settings) {
         try (var client = RpcClient.forStatus(settings)) {
-            try {
-                return new Result(
-                        client.call(ExtensionGrpc.getDiagnoseMethod(), DiagnoseRequest.getDefaultInstance()), true);
-            } catch (RpcException e) {
-                if (e.code() != RpcException.UNIMPLEMENTED) throw e;
-                var diagnosis = EtcdStatuses.read(client);
-                return new Result(
-                        DiagnoseResponse.newBuilder()
-                                .setHeader(diagnosis.status().getHeader())
-                                .addAllFindings(diagnosis.findings())
-                                .build(),
-                        false);
-            }
+            return client.call(ExtensionGrpc.getDiagnoseMethod(), DiagnoseRequest.getDefaultInstance());
         }
     }
 
-    /** etcd and actd 0.2 report no incarnation, so theirs matches any other. */
-    private static Optional<Finding> compareClusters(Map<URI, Future<Result>> calls) {
+    /** A server without the method is etcd. That is an error of the operator, and not a finding about the cluster. */
+    private static void requireActd(Future<DiagnoseResponse> call) {
+        if (call.exceptionNow() instanceof RpcException e && e.code() == RpcException.UNIMPLEMENTED) throw e;
+    }
+
+    private static boolean lacksLeader(DiagnoseResponse response) {
+        return response.getFindingsList().stream()
+                .map(Finding::getCheck)
+                .anyMatch(Set.of("no-quorum", "no-leader")::contains);
+    }
+
+    /** actd 0.2.0 reports no incarnation, so its response matches any other. */
+    private static Optional<Finding> compareClusters(Map<URI, Future<DiagnoseResponse>> calls) {
         var responses = Maps.transformValues(
-                Maps.filterValues(calls, call -> call.state() == Future.State.SUCCESS),
-                call -> call.resultNow().response());
+                Maps.filterValues(calls, call -> call.state() == Future.State.SUCCESS), Future::resultNow);
         var ids = responses.values().stream().map(each -> each.getHeader().getClusterId());
         var incarnations = responses.values().stream()
                 .map(DiagnoseResponse::getIncarnation)
@@ -127,7 +116,7 @@ final class DoctorCommand extends ClientCommand {
                 .build();
     }
 
-    /** Without a quorum, nobody can log in to etcd or to actd 0.2. */
+    /** Without a quorum, nobody can log in to actd 0.2.0. */
     private void explainFailures(List<Finding> findings) {
         findings.stream()
                 .map(finding -> QuorumDiagnosis.explain(finding.getEvidence(), flags()))
@@ -159,7 +148,7 @@ final class DoctorCommand extends ClientCommand {
                                 .toList()));
     }
 
-    private void printText(List<Finding> findings, List<ClusterEvent> recent, boolean statusOnly) {
+    private void printText(List<Finding> findings, List<ClusterEvent> recent) {
         for (var finding : findings) {
             println((finding.getCritical() ? "CRITICAL: " : "WARNING: ") + printable(finding.getSummary()) + " ["
                     + printable(finding.getCheck()) + "]");
@@ -172,9 +161,6 @@ final class DoctorCommand extends ClientCommand {
                 findings.isEmpty()
                         ? "No problems found."
                         : findings.size() + (findings.size() == 1 ? " problem found." : " problems found."));
-        if (statusOnly)
-            println(
-                    "The server is etcd or an older actd, so only the quorum, reachability, lag, alarms and store sizes were checked.");
         if (recent.isEmpty()) return;
         var table = new Table("Time", "Event", "Cause");
         for (var event : recent.reversed())

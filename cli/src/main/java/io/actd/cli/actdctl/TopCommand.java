@@ -2,19 +2,13 @@ package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandException;
-import io.actd.cli.common.ProgressBar;
 import io.actd.node.rpc.RpcClient;
 import io.actd.node.rpc.RpcException;
 import io.actd.protocol.ByteSizes;
-import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.ClusterGrpc;
-import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.MemberListRequest;
-import io.actd.protocol.api.WatchGrpc;
-import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.extension.PrefixUsage;
 import io.actd.protocol.extension.UsageRequest;
-import io.actd.statemachine.kv.Range;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -25,11 +19,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "top",
-        description = {
-            "Shows live key counts, sizes and write rates by prefix: top [PREFIX].",
-            "",
-            "actd reports the figures itself. With etcd, top reads all keys once, and then watches for changes."
-        },
+        description = "Shows live key counts, sizes and write rates by prefix: top [PREFIX]. Needs actd.",
         footer = {
             "",
             "Examples:",
@@ -39,8 +29,6 @@ import picocli.CommandLine.Option;
             "  actdctl top --once -w json            # space usage only"
         })
 final class TopCommand extends ClientCommand {
-    private static final long PAGE_BYTES = 2 << 20;
-    private static final long MAX_PAGE_KEYS = 1000;
     /** Slows down the refresh for a large store, so that the scans take at most a fifth of a server thread. */
     private static final int IDLE_PER_BUSY_TIME = 4;
 
@@ -130,12 +118,12 @@ final class TopCommand extends ClientCommand {
         }
     }
 
-    private void report(RpcClient.Settings settings) {
+    private void report(RpcClient.Settings settings) throws InterruptedException {
         var prefix = bytes(args.isEmpty() ? "" : args.getFirst());
         long everyNanos = Math.max(1, GoText.duration("interval", interval).toNanos());
         while (!hasQuit()) {
             try (var client = new RpcClient(settings)) {
-                if (!poll(client, prefix, everyNanos)) scan(client, prefix, everyNanos);
+                poll(client, prefix, everyNanos);
                 if (once) return;
             } catch (RpcException e) {
                 if (!started || e.code() != RpcException.UNAVAILABLE) throw e;
@@ -145,72 +133,13 @@ final class TopCommand extends ClientCommand {
         }
     }
 
-    /** Prints the server's reports. Returns false if it has none, as with etcd. */
-    private boolean poll(RpcClient client, ByteString prefix, long everyNanos) {
+    private void poll(RpcClient client, ByteString prefix, long everyNanos) throws InterruptedException {
         var order = once ? UsageRequest.Order.LIVE_BYTES : UsageRequest.Order.WRITES;
-        try {
-            while (!hasQuit()) {
-                long startNanos = System.nanoTime();
-                printReport(UsageReport.read(client, prefix, depth, rows, order));
-                if (once) break;
-                TimeUnit.NANOSECONDS.sleep(Math.max(everyNanos, IDLE_PER_BUSY_TIME * (System.nanoTime() - startNanos)));
-            }
-        } catch (InterruptedException e) {
-            if (!hasQuit()) throw new RpcException(RpcException.CANCELLED, "context canceled");
-        } catch (RpcException e) {
-            if (e.code() == RpcException.UNIMPLEMENTED || e.text().equals(EtcdError.NOT_CAPABLE.text())) return false;
-            throw e;
-        }
-        return true;
-    }
-
-    /** Computes the reports in the client. */
-    private void scan(RpcClient client, ByteString prefix, long everyNanos) {
-        var range = Range.of(args.isEmpty() ? List.of("") : args, true, false);
-        var prefixes = new PrefixStats(prefix.size(), depth);
-        long revision = readAll(client, range, prefixes);
-        printReport(prefixes.report(revision, 1));
-        if (!once) follow(client, range, prefixes, revision, everyNanos);
-    }
-
-    /** Counts all keys at one revision, and returns that revision. */
-    private static long readAll(RpcClient client, Range range, PrefixStats prefixes) {
-        var request = range.get().setLimit(20);
-        try (var progress = new ProgressBar("reading", 0)) {
-            while (true) {
-                var page = client.call(KVGrpc.getRangeMethod(), request.build());
-                if (request.getRevision() == 0)
-                    request.setRevision(page.getHeader().getRevision());
-                page.getKvsList().forEach(prefixes::add);
-                if (!page.getMore()) return request.getRevision();
-                long bytes = page.getSerializedSize();
-                progress.add(bytes);
-                request.setKey(page.getKvs(page.getKvsCount() - 1).getKey().concat(ByteString.copyFrom(new byte[1])));
-                request.setLimit(Math.clamp(PAGE_BYTES * page.getKvsCount() / bytes, 1, MAX_PAGE_KEYS));
-            }
-        }
-    }
-
-    private void follow(RpcClient client, Range range, PrefixStats prefixes, long from, long everyNanos) {
-        var watch = range.watch().setStartRevision(from + 1).setPrevKv(true);
-        long revision = from;
-        try (var stream = client.stream(WatchGrpc.getWatchMethod())) {
-            stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build(), false);
-            for (long printed = System.nanoTime(); !hasQuit(); ) {
-                long left = printed + everyNanos - System.nanoTime();
-                var response = left <= 0 ? null : stream.poll(left);
-                if (response != null) {
-                    if (response.getCanceled())
-                        throw new RpcException(RpcException.UNAVAILABLE, "the watch was canceled");
-                    response.getEventsList().forEach(prefixes::add);
-                    revision = Math.max(revision, response.getHeader().getRevision());
-                    continue;
-                }
-                long now = System.nanoTime();
-                printReport(prefixes.report(revision, (now - printed) / 1e9));
-                prefixes.resetWrites();
-                printed = now;
-            }
+        while (!hasQuit()) {
+            long startNanos = System.nanoTime();
+            printReport(UsageReport.read(client, prefix, depth, rows, order));
+            if (once) return;
+            TimeUnit.NANOSECONDS.sleep(Math.max(everyNanos, IDLE_PER_BUSY_TIME * (System.nanoTime() - startNanos)));
         }
     }
 
@@ -245,12 +174,12 @@ final class TopCommand extends ClientCommand {
     private static String json(PrefixUsage usage, long revision) {
         return String.format(
                 Locale.ROOT,
-                "{\"revision\":%d,\"prefix\":%s,\"keys\":%d,\"bytes\":%d,%s\"writesPerSecond\":%.1f}",
+                "{\"revision\":%d,\"prefix\":%s,\"keys\":%d,\"bytes\":%d,\"historyBytes\":%d,\"writesPerSecond\":%.1f}",
                 revision,
                 GoJson.of(usage.getPrefix().toStringUtf8()),
                 usage.getKeys(),
                 usage.getLiveBytes(),
-                usage.getHistoryBytes() < 0 ? "" : "\"historyBytes\":" + usage.getHistoryBytes() + ",",
+                usage.getHistoryBytes(),
                 usage.getWritesPerSecond());
     }
 }

@@ -91,14 +91,13 @@ final class UsageCommand extends ClientCommand {
         return String.format("%10s %8s %8s %9s  %s", "KEYS", "SIZE", "HISTORY", "WRITES/S", title);
     }
 
-    /** Formats the figures; negative history bytes mean that they are unknown. */
     static String row(PrefixUsage usage, String name) {
         return String.format(
                 Locale.ROOT,
                 "%10d %8s %8s %9.1f  %s",
                 usage.getKeys(),
                 ByteSizes.text(usage.getLiveBytes()),
-                usage.getHistoryBytes() < 0 ? "-" : ByteSizes.text(usage.getHistoryBytes()),
+                ByteSizes.text(usage.getHistoryBytes()),
                 usage.getWritesPerSecond(),
                 name);
     }

@@ -348,17 +348,17 @@ class DoctorTest {
     }
 
     @Test
-    void etcd_isDiagnosedFromItsStatus() {
-        var command = new ArrayList<>(List.of(Etcd.binary("etcd"), "--quota-backend-bytes=1"));
+    void serverIsEtcd_doctorAndTopSayThatTheyNeedActd() {
+        var command = new ArrayList<>(List.of(Etcd.binary("etcd")));
         command.addAll(MemberFlags.arguments(m(1).flags));
-        login = " --user=root:unused --endpoints " + m(1).clientUrl;
         try (var etcd = new ExternalMember(command, Map.of(), dir.resolve("log"))) {
             etcd.awaitReady();
-            seesWhile(
-                    () -> cluster.actdctl("put a b" + login),
-                    "NOSPACE is active for m1",
-                    "[store-full]",
-                    "The server is etcd");
+            for (var line : List.of("doctor", "top --once", "top --clients --once")) {
+                var result = cluster.actdctl(line + " --endpoints " + m(1).clientUrl);
+                assertEquals(1, result.exitCode(), line);
+                assertEquals("", result.out(), line);
+                assertTrue(result.err().contains("this command needs actd, but the server is etcd"), result::toString);
+            }
         }
     }
 

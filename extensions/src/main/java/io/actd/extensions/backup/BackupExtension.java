@@ -16,8 +16,11 @@ public final class BackupExtension implements Extension {
                 member.api().state(),
                 WalExtension.get(member.system()).wal(),
                 member.api().disk().incarnation().id())));
-        setup.addMethod(
-                RpcMethod.of("ReadLog", ReadLogRequest.getDefaultInstance(), request -> new ReadLog(request, log::join))
-                        .at("/v3/actd/log"));
+        var publisher = setup.eventPublisher();
+        setup.addMethod(RpcMethod.of(
+                        "ReadLog",
+                        ReadLogRequest.getDefaultInstance(),
+                        request -> new ReadLog(request, log::join, publisher))
+                .at("/v3/actd/log"));
     }
 }

@@ -1,6 +1,6 @@
 package io.actd.extensions.backup;
 
-import io.actd.actors.api.MemberEvent;
+import com.google.protobuf.Message;
 import io.actd.protocol.Feature;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.ReadLogResponse;
@@ -11,13 +11,15 @@ import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Returns a page of the entries that this member has applied, for a continuous backup. If the request tells the age of the backup, the
  * request is also published as an event, so that other extensions can report that age.
  */
-public record ReadLog(ReadLogRequest request, Supplier<AppliedLog> log) implements Procedure {
+public record ReadLog(ReadLogRequest request, Supplier<AppliedLog> log, Consumer<Message> publisher)
+        implements Procedure {
 
     @Override
     public Policy policy() {
@@ -39,7 +41,7 @@ public record ReadLog(ReadLogRequest request, Supplier<AppliedLog> log) implemen
 
     @Override
     public CompletionStage<ReadLogResponse> execute(Call call) {
-        if (request.hasBackupAgeMillis()) call.member().listener().onEvent(new MemberEvent.FromExtension(request));
+        if (request.hasBackupAgeMillis()) publisher.accept(request);
         var page = log.get().read(request.getAfterIndex());
         return CompletableFuture.completedFuture(
                 page.setHeader(call.member().header(call.member().state().appliedRevision()))

@@ -166,7 +166,10 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                 .setEvidence("Alarm " + type + " is active for " + String.join(", ", names) + "."));
     }
 
-    /** The IDs are terms. A leader that steps down hands over, so its successor sees no failure. */
+    /**
+     * A leader that loses its quorum tells a follower to campaign, so that follower records no failure. Its election therefore also counts
+     * if a leader was lost in the term before. The ID of both kinds of event is the term.
+     */
     private void elections() {
         var afterLoss = cluster.recent(ClusterEvent.Kind.LEADER_LOSS, ELECTION_PERIOD)
                 .map(loss -> Long.toString(Long.parseLong(loss.getId()) + 1))
@@ -210,7 +213,7 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                 .addCommands("actd FLAGS --auto-compaction-retention=1h");
     }
 
-    /** A backup moves between members, so the most recent report counts. */
+    /** A backup may call any member, so the most recent report of all members counts. */
     private void backup() {
         var saved = cluster.reports()
                 .filter(report -> report.getSamplesCount() > 0)

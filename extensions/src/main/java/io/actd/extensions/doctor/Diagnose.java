@@ -34,7 +34,7 @@ public record Diagnose(
         var cluster = clusterStatus.execute(call);
         var reports = timeline.reports().observeAll();
         var scheduler = call.processor().scheduler();
-        // All callers get the reports at the same moment, so they take turns only afterwards.
+        // Concurrent callers share the reports. Only the work on the response waits in the scheduler.
         return cluster.thenCompose(status -> reports.thenCompose(observations ->
                 scheduler.submit(call, Work.REPORT, () -> response(call, status, observations, deletes, isRoot))));
     }

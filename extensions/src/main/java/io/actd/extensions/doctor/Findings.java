@@ -30,7 +30,7 @@ final class Findings {
         }
     }
 
-    /** A mass delete leads the warnings, because the advice of others may make it final. */
+    /** A mass delete is the first warning, because the advice of other findings may make it final. */
     List<Finding> toList() {
         return all.stream()
                 .map(Finding.Builder::build)

@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the elections in which this member takes part. A vote request tells a transfer from a timeout, but only the former leader knows
- * the reason for a transfer. Thread-safe.
+ * Records the elections in which this member takes part. Every voter learns from the vote request whether the election follows a
+ * transfer or a timeout. Only the former leader knows the reason for a transfer, so its event takes precedence. Thread-safe.
  */
 final class ElectionRecorder {
     private final StateMachine state;
@@ -34,7 +34,6 @@ final class ElectionRecorder {
         this.history = history;
     }
 
-    /** Call it before this member tries to hand over its leadership. */
     synchronized void onTransfer(TransferReason reason) {
         if (led.isLeader()) transfer = reason;
     }
@@ -45,7 +44,6 @@ final class ElectionRecorder {
         if (isTransfer) transferTerm = term;
     }
 
-    /** Call it when the leader or the term has changed. */
     synchronized void onStatus(RaftStatus now) {
         if (now.hasLeader() && now.term() != led.term()) {
             if (now.isLeader() || now.term() == campaignTerm) recordElection(now);

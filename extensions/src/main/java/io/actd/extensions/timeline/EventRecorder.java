@@ -65,6 +65,7 @@ final class EventRecorder {
             case MemberEvent.Leaving(var lastMessage) -> recordStop(lastMessage);
             case MemberEvent.PeerLeft(var lastMessage) ->
                 lastMessage.getEventsList().forEach(each -> history.addEvent(each.toBuilder()));
+            case MemberEvent.OtherIncarnationSeen(var urls) -> urls.forEach(history.otherIncarnations()::add);
             case MemberEvent.FromExtension(ReadLogRequest backup) ->
                 history.backups().onReport(backup.getBackupAgeMillis());
             // The changes of managed membership are replicated, so the history reads them from the state.
@@ -113,7 +114,7 @@ final class EventRecorder {
         add(entry, 0, event);
     }
 
-    /** The write that did not fit is not counted, so a limit is taken as reached a little early. */
+    /** Guesses the cause of this member's NOSPACE alarm. The write that did not fit is unknown, so 90 % of a limit counts as full. */
     private String shortage() {
         if (state.exceedsQuota(1 + state.store().sizeBytes() / 10)) return "its store had reached the space quota";
         var heap = memory.of(MemoryBudgets.Budget.STATE);

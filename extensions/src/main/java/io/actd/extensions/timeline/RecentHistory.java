@@ -43,6 +43,7 @@ public final class RecentHistory {
     private final long startNanos;
     private final long process;
     private final BackupAges backups;
+    private final OtherIncarnations otherIncarnations;
 
     // Guarded by this.
     private final Map<Long, Deque<Numbered<MetricSample>>> samples = new HashMap<>();
@@ -58,10 +59,15 @@ public final class RecentHistory {
         this.startNanos = clock.nanoTime();
         this.process = memberId ^ startMillis ^ startNanos;
         this.backups = new BackupAges(clock);
+        this.otherIncarnations = new OtherIncarnations(clock);
     }
 
     BackupAges backups() {
         return backups;
+    }
+
+    OtherIncarnations otherIncarnations() {
+        return otherIncarnations;
     }
 
     long memberId() {
@@ -132,7 +138,9 @@ public final class RecentHistory {
 
     /** Returns this member's own samples, and all events that it knows, after a position. */
     MemberReport.Builder report(HistoryPosition after) {
-        var report = MemberReport.newBuilder().setBackupKnownSeconds(backups.knownSeconds());
+        var report = MemberReport.newBuilder()
+                .setBackupKnownSeconds(backups.knownSeconds())
+                .addAllOtherIncarnations(otherIncarnations.urls());
         synchronized (this) {
             samplesOf(memberId).filter(follows(after)).forEach(sample -> report.addSamples(sample.value));
             allEvents().filter(follows(after)).forEach(event -> report.addEvents(event.value));

@@ -134,7 +134,10 @@ public final class ReportExchange {
         });
     }
 
-    /** The peer has read its clock at some time during the round trip, so only a reading outside of it proves an offset. */
+    /**
+     * Returns by how much a peer's clock is certainly ahead. The peer has read its clock at some time during the round trip. If that lasted
+     * from 100 to 120, a reading of 110 proves nothing, and a reading of 150 proves an offset of 30.
+     */
     private static long offset(long peerMillis, long sentMillis, long roundTripMillis) {
         return peerMillis - Math.clamp(peerMillis, sentMillis, sentMillis + roundTripMillis);
     }
@@ -148,9 +151,7 @@ public final class ReportExchange {
     }
 
     private MemberReport ownReport(HistoryPosition after) {
-        var report = history.report(after)
-                .setActivity(activity.get())
-                .addAllOtherIncarnations(connections.otherIncarnations());
+        var report = history.report(after).setActivity(activity.get());
         for (var other : member.state().members().all()) {
             if (other.getID() != member.memberId() && !connections.isConnected(other.getID()))
                 report.addDisconnectedPeers(other.getID());

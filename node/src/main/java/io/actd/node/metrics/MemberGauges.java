@@ -48,7 +48,7 @@ final class MemberGauges {
                 "etcd_server_is_leader",
                 "Whether this member is the leader.",
                 m -> m.status().isLeader() ? 1 : 0);
-        registerGauge("etcd_server_is_learner", "Whether this member is a learner.", MemberGauges::isLearner);
+        registerGauge("etcd_server_is_learner", "Whether this member is a learner.", m -> m.isLearner() ? 1 : 0);
         registerGauge("etcd_server_proposals_committed_total", "Commit index.", m -> m.status()
                 .commitIndex());
         registerGauge("etcd_server_proposals_applied_total", "Applied index.", m -> m.state()
@@ -118,11 +118,6 @@ final class MemberGauges {
         member.set(running);
         registry.info("etcd_server_id", "ID of this member.", "server_id", MemberIds.hex(running.memberId()));
         new StateGauges(registry).register(running);
-    }
-
-    private static long isLearner(MemberApi member) {
-        var self = member.state().members().find(member.memberId());
-        return self != null && self.getIsLearner() ? 1 : 0;
     }
 
     private void registerCounter(String name, String help, ToLongFunction<OperationCounters> count) {

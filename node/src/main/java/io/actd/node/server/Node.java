@@ -1,5 +1,6 @@
 package io.actd.node.server;
 
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.bootstrap.StartDriver;
 import io.actd.actors.bootstrap.StartProtocol;
 import io.actd.actors.guardian.Member;
@@ -137,7 +138,7 @@ public final class Node {
 
     private void onOtherIncarnation(List<String> peerUrls) {
         var member = opened.getNow(null);
-        if (member != null) peerUrls.forEach(member.connections()::recordOtherIncarnation);
+        if (member != null) member.listener().onEvent(new MemberEvent.OtherIncarnationSeen(peerUrls));
         start.onContacted(peerUrls);
     }
 
