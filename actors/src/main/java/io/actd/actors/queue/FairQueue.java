@@ -59,11 +59,6 @@ public final class FairQueue<T> {
         if (leaf.items.size() == 1) leaf.update(0);
     }
 
-    /** Returns the item that is next, or null if there is none. */
-    public @Nullable T peek() {
-        return size == 0 ? null : next().items.element().value;
-    }
-
     /** Removes the next item and charges its cost. Returns null if there is none. */
     public @Nullable T poll() {
         if (size == 0) return null;

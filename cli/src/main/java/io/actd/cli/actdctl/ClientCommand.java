@@ -227,10 +227,6 @@ abstract class ClientCommand implements Callable<Integer> {
             return new Range(key, args.size() > 1 ? bytes(args.get(1)) : ByteString.EMPTY);
         }
 
-        static Range ofPrefix(String prefix) {
-            return of(List.of(prefix), true, false);
-        }
-
         RangeRequest.Builder get() {
             return RangeRequest.newBuilder().setKey(key).setRangeEnd(end);
         }

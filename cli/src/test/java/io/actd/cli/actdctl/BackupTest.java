@@ -462,7 +462,7 @@ class BackupTest {
         var events = new ArrayList<Event>();
         try (var client = new RpcClient(settings());
                 var watch = client.stream(WatchGrpc.getWatchMethod())) {
-            var all = ClientCommand.Range.ofPrefix("").watch().setStartRevision(before + 1);
+            var all = ClientCommand.Range.of(List.of(""), true, false).watch().setStartRevision(before + 1);
             watch.send(WatchRequest.newBuilder().setCreateRequest(all).build(), false);
             while (events.size() < 5) events.addAll(watch.next(Long.MAX_VALUE).getEventsList());
             var header = WatchResponse.newBuilder().setHeader(BackupRecorder.currentHeader(client));
