@@ -7,7 +7,6 @@ import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.mvcc.RevisionEvents;
 import io.actd.protocol.Outcome;
 import io.actd.raft.Entry;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the {@code RaftNode} sends to it. The proposal limit also bounds the entries queued here. Applied records
  * accumulate in the store's write buffer, which the {@link StoreFlusher} writes to disk every {@link #FLUSH_INTERVAL},
- * or sooner if it exceeds {@link #FLUSH_BYTES}. Applying pauses while a slow disk keeps {@link Budget#STORE} exhausted.
+ * or sooner if it exceeds {@link #FLUSH_BYTES}. Applying pauses while a slow disk keeps {@link LogMemory#UNFLUSHED} exhausted.
  * A failure stops the member.
  */
 public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
