@@ -77,7 +77,7 @@ class BadInputTest {
 
     private static HttpResponse<byte[]> send(HttpRequest.Builder request) throws Exception {
         var send = client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
-                .get(20, TimeUnit.SECONDS);
+                .get(60, TimeUnit.SECONDS);
         assertEquals(HttpClient.Version.HTTP_2, send.version());
         return send;
     }

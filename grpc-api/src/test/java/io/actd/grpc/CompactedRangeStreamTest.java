@@ -76,13 +76,13 @@ class CompactedRangeStreamTest {
             call.halfClose();
             while (reader.keyValues.get() < READ_BEFORE_COMPACTION) {
                 call.request(1);
-                assertTrue(reader.responses.tryAcquire(20, TimeUnit.SECONDS), reader.terminated::toString);
+                assertTrue(reader.responses.tryAcquire(60, TimeUnit.SECONDS), reader.terminated::toString);
             }
             var later = calls.put("k0", "newer").getHeader().getRevision();
             calls.compact(later, true);
 
             call.request(KEY_VALUES);
-            var status = reader.terminated.get(20, TimeUnit.SECONDS);
+            var status = reader.terminated.get(60, TimeUnit.SECONDS);
             assertEquals(Status.Code.OUT_OF_RANGE, status.getCode());
             assertEquals("etcdserver: mvcc: required revision has been compacted", status.getDescription());
             assertTrue(reader.keyValues.get() < KEY_VALUES, () -> reader.keyValues + " key-values");

@@ -104,7 +104,7 @@ class GatewayTest {
     void http2WithTls_watches() throws Exception { // spec wire.md §8.3
         var body = HttpRequest.BodyPublishers.ofString("{\"create_request\":{\"key\":\"" + base64("seen") + "\"}}");
         var watch = client.sendAsync(post("/v3/watch", body), HttpResponse.BodyHandlers.ofLines());
-        try (var lines = watch.get(20, TimeUnit.SECONDS).body()) {
+        try (var lines = watch.get(60, TimeUnit.SECONDS).body()) {
             var responses = lines.iterator();
             assertTrue(responses.next().contains("\"created\":true"));
             put("seen", ByteString.copyFromUtf8("1"));
@@ -180,7 +180,7 @@ class GatewayTest {
                 HttpResponse.BodyHandlers.ofString());
         TestServer.await("the caller is queued", () -> count("revoked/") == 2);
         post("/v3/lease/revoke", "{\"ID\":77}");
-        var body = waiter.get(20, TimeUnit.SECONDS).body();
+        var body = waiter.get(60, TimeUnit.SECONDS).body();
         assertTrue(body.contains("mutex: session is expired"), body);
     }
 

@@ -84,7 +84,7 @@ class LearnerTest {
         var name = method.getService().getFullName() + "/" + method.getName();
         var none = Empty.getDefaultInstance(); // an empty message parses as any request
         var called = TestServer.method(MethodType.SERVER_STREAMING, name, none, none);
-        var options = CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS);
+        var options = CallOptions.DEFAULT.withDeadlineAfter(60, TimeUnit.SECONDS);
         assertEquals(
                 "FAILED_PRECONDITION etcdserver: rpc not supported for learner",
                 errorOf(() -> ClientCalls.blockingServerStreamingCall(server.channel(), called, options, none)

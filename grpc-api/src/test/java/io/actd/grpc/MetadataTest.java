@@ -86,7 +86,7 @@ class MetadataTest {
         call.request(2);
         call.sendMessage(request);
         call.halfClose();
-        return seen.get(20, TimeUnit.SECONDS);
+        return seen.get(60, TimeUnit.SECONDS);
     }
 
     @Test

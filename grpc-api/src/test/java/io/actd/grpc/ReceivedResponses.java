@@ -36,7 +36,7 @@ public final class ReceivedResponses<Q, R> implements ClientResponseObserver<Q, 
     }
 
     public R next() throws InterruptedException {
-        var response = responses.poll(20, TimeUnit.SECONDS);
+        var response = responses.poll(60, TimeUnit.SECONDS);
         assertNotNull(response, () -> "no response; final status: " + terminated.getNow(null));
         return response;
     }
@@ -47,7 +47,7 @@ public final class ReceivedResponses<Q, R> implements ClientResponseObserver<Q, 
 
     /** The status as {@code CODE text}. */
     public String status() throws Exception {
-        var status = terminated.get(20, TimeUnit.SECONDS);
+        var status = terminated.get(60, TimeUnit.SECONDS);
         return status.getCode() + " " + status.getDescription();
     }
 

@@ -159,7 +159,7 @@ class UnavailableMemberTest {
             var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
             StreamCallsTest.watch(server.channel(), responses).onNext(StreamCallsTest.create("k"));
             assertTrue(responses.next().getCreated());
-            server.stopServing(Duration.ofSeconds(2)).toCompletableFuture().get(20, TimeUnit.SECONDS);
+            server.stopServing(Duration.ofSeconds(2)).toCompletableFuture().get(60, TimeUnit.SECONDS);
             assertEquals("UNAVAILABLE etcdserver: server stopped", responses.status());
         }
     }

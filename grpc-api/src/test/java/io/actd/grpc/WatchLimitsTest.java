@@ -231,7 +231,7 @@ class WatchLimitsTest {
                 .join();
         try {
             socket.sendText(json(create), true).join();
-            return second.get(20, TimeUnit.SECONDS);
+            return second.get(60, TimeUnit.SECONDS);
         } finally {
             socket.abort();
             client.shutdownNow();

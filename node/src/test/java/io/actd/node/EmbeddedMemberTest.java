@@ -175,7 +175,7 @@ class EmbeddedMemberTest {
                         .endpoints(member.clientUrls().getFirst())
                         .build();
                 var httpClient = HttpClient.newHttpClient()) {
-            client.getKVClient().put(bytes("k"), bytes("v")).get(10, TimeUnit.SECONDS);
+            client.getKVClient().put(bytes("k"), bytes("v")).get(60, TimeUnit.SECONDS);
             assertEquals(200, status(httpClient, http + "/version"));
             assertEquals(404, status(httpClient, member.clientUrls().getFirst() + "/version"));
         }

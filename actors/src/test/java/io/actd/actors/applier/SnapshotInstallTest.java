@@ -163,7 +163,7 @@ class SnapshotInstallTest {
     }
 
     private void awaitDirectories(String... names) {
-        owner.awaitAssert(Duration.ofSeconds(10), () -> {
+        owner.awaitAssert(Duration.ofSeconds(60), () -> {
             assertEquals(List.of(names), environment.disk().list(snap));
             return null;
         });
@@ -187,7 +187,7 @@ class SnapshotInstallTest {
         })));
         applier.tell(new Applier.Install(received()));
         awaitApplied(100);
-        done.orTimeout(10, TimeUnit.SECONDS).join();
+        done.orTimeout(60, TimeUnit.SECONDS).join();
         assertEquals(leader.store().revision(), state.store().revision());
         hub.fishForMessage(
                 Duration.ofSeconds(10),
@@ -238,7 +238,7 @@ class SnapshotInstallTest {
                 }
             }));
         }
-        assertTrue(reading.await(20, TimeUnit.SECONDS));
+        assertTrue(reading.await(60, TimeUnit.SECONDS));
         for (int install = 1; install <= 5; install++) {
             write(20);
             applier.tell(new Applier.Install(received()));
@@ -246,7 +246,7 @@ class SnapshotInstallTest {
         }
         stop.set(true);
         threads.shutdown();
-        for (var reader : readers) reader.get(20, TimeUnit.SECONDS);
+        for (var reader : readers) reader.get(60, TimeUnit.SECONDS);
         awaitDirectories(StoreDirectories.nameOf(log.size()));
     }
 

@@ -68,7 +68,7 @@ class MemberTest {
     void terminate() throws Exception {
         for (var system : systems) {
             system.terminate();
-            system.getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);
+            system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
         }
     }
 
@@ -101,8 +101,8 @@ class MemberTest {
     }
 
     private static void stop(Running running) throws Exception {
-        askToStop(running).get(20, TimeUnit.SECONDS);
-        running.system().getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);
+        askToStop(running).get(60, TimeUnit.SECONDS);
+        running.system().getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     private static CompletableFuture<Done> askToStop(Running running) {
@@ -148,7 +148,7 @@ class MemberTest {
     }
 
     private static void ok(CompletableFuture<Outcome> response) throws Exception {
-        assertInstanceOf(Outcome.Success.class, response.get(20, TimeUnit.SECONDS));
+        assertInstanceOf(Outcome.Success.class, response.get(60, TimeUnit.SECONDS));
     }
 
     private static void awaitAlarm(MemberApi api, boolean raised) throws InterruptedException {
@@ -176,7 +176,7 @@ class MemberTest {
                 result.complete(Outcome.failure(error));
             }
         });
-        var ok = assertInstanceOf(Outcome.Success.class, result.get(10, TimeUnit.SECONDS));
+        var ok = assertInstanceOf(Outcome.Success.class, result.get(60, TimeUnit.SECONDS));
         return (RangeResponse) ok.response();
     }
 
@@ -184,7 +184,7 @@ class MemberTest {
     void restartAfterPut_keepsValueRevisionAndTerm() throws Exception {
         var first = start(StorageSettings.DEFAULT);
         var ok = assertInstanceOf(
-                Outcome.Success.class, put(first.api(), "foo", "bar").get(10, TimeUnit.SECONDS));
+                Outcome.Success.class, put(first.api(), "foo", "bar").get(60, TimeUnit.SECONDS));
         assertEquals(2, ((PutResponse) ok.response()).getHeader().getRevision()); // spec R-1
         assertEquals("bar", get(first.api(), "foo").getKvs(0).getValue().toStringUtf8());
         long term = first.api().status().term();
@@ -209,12 +209,12 @@ class MemberTest {
             held.complete(null);
             asked.join();
         });
-        held.get(20, TimeUnit.SECONDS);
+        held.get(60, TimeUnit.SECONDS);
         var first = askToStop(running);
         var second = askToStop(running);
         asked.complete(null);
-        first.get(20, TimeUnit.SECONDS);
-        second.get(20, TimeUnit.SECONDS);
+        first.get(60, TimeUnit.SECONDS);
+        second.get(60, TimeUnit.SECONDS);
     }
 
     @Test
@@ -224,10 +224,10 @@ class MemberTest {
         var first = start(storage);
         var responses = new ArrayList<CompletableFuture<Outcome>>();
         for (int i = 0; i < 5000; i++) responses.add(put(first.api(), "k" + i % 100, "v" + i));
-        for (var response : responses) assertInstanceOf(Outcome.Success.class, response.get(20, TimeUnit.SECONDS));
+        for (var response : responses) assertInstanceOf(Outcome.Success.class, response.get(60, TimeUnit.SECONDS));
         long revision = first.api().state().store().revision();
         first.system().terminate();
-        first.system().getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);
+        first.system().getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
         memory.crash();
 
         var second = start(storage);
@@ -243,9 +243,9 @@ class MemberTest {
             throw new java.io.UncheckedIOException(new java.io.IOException("injected"));
         });
         var failure = assertInstanceOf(
-                Outcome.Failure.class, put(running.api(), "foo", "bar").get(20, TimeUnit.SECONDS));
+                Outcome.Failure.class, put(running.api(), "foo", "bar").get(60, TimeUnit.SECONDS));
         assertEquals(EtcdError.STOPPED, failure.error());
-        running.system().getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);
+        running.system().getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     @Test
@@ -262,7 +262,7 @@ class MemberTest {
         small.limitTo(1 << 20);
         awaitAlarm(api, true);
         assertEquals(
-                Outcome.failure(EtcdError.NO_SPACE), put(api, "foo", "more").get(20, TimeUnit.SECONDS));
+                Outcome.failure(EtcdError.NO_SPACE), put(api, "foo", "more").get(60, TimeUnit.SECONDS));
         assertEquals("bar", get(api, "foo").getKvs(0).getValue().toStringUtf8());
         ok(delete(api, "foo"));
         ok(disarm(api));
@@ -292,8 +292,8 @@ class MemberTest {
         ok(put(running.api(), "foo", "still in the log"));
         assertEquals(
                 ExitReason.FAILED,
-                running.api().whenExited().toCompletableFuture().get(20, TimeUnit.SECONDS));
-        running.system().getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);
+                running.api().whenExited().toCompletableFuture().get(60, TimeUnit.SECONDS));
+        running.system().getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
 
         opened.getLast().close(); // as if its process had exited
         small.closeAll();

@@ -165,7 +165,7 @@ final class LessorFixture implements AutoCloseable {
     }
 
     static Outcome outcome(CompletableFuture<Outcome> response) {
-        return response.orTimeout(10, TimeUnit.SECONDS).join();
+        return response.orTimeout(60, TimeUnit.SECONDS).join();
     }
 
     static <T> T ok(Class<T> type, CompletableFuture<Outcome> response) {

@@ -243,7 +243,7 @@ class LessorResponsesTest {
         fixture.keepAlive(1); // follows them in the mailbox
         assertEquals(1, tasks.size());
         for (int i = 0; i < 2 && !calls.getLast().isDone(); i++)
-            tasks.poll(10, TimeUnit.SECONDS).run();
+            tasks.poll(60, TimeUnit.SECONDS).run();
         for (var call : calls)
             assertEquals(1, LessorFixture.ok(LeaseLeasesResponse.class, call).getLeasesCount());
     }

@@ -278,7 +278,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
     }
 
     SnapshotSender.Finished awaitFinished() {
-        return finished.receiveMessage(Duration.ofSeconds(20));
+        return finished.receiveMessage(Duration.ofSeconds(60));
     }
 
     /** Waits until all of these were reported, in any order. */

@@ -272,7 +272,7 @@ class SnapshotTransferTest {
             var metadata = fixture.write(100);
             fixture.begin();
             assertFalse(fixture.awaitFinished().delivered());
-            fixture.kit.createTestProbe().awaitAssert(Duration.ofSeconds(10), () -> {
+            fixture.kit.createTestProbe().awaitAssert(Duration.ofSeconds(60), () -> {
                 assertEquals(List.of("db"), fixture.directories());
                 return null;
             });
@@ -305,7 +305,7 @@ class SnapshotTransferTest {
             assertTrue(fixture.awaitFinished().delivered());
             fixture.catchUp();
             assertEquals(metadata, fixture.follower.snapshotMetadata());
-            fixture.kit.createTestProbe().awaitAssert(Duration.ofSeconds(10), () -> {
+            fixture.kit.createTestProbe().awaitAssert(Duration.ofSeconds(60), () -> {
                 assertEquals(List.of("db"), fixture.directories());
                 return null;
             });

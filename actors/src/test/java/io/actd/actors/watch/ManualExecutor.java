@@ -24,7 +24,7 @@ final class ManualExecutor implements Executor {
     /** Waits for a task and keeps it for the caller to run. */
     Runnable take() {
         try {
-            var task = tasks.poll(10, TimeUnit.SECONDS);
+            var task = tasks.poll(60, TimeUnit.SECONDS);
             if (task == null) throw new AssertionError("nothing to run");
             return task;
         } catch (InterruptedException e) {

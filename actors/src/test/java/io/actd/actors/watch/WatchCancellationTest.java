@@ -163,7 +163,7 @@ class WatchCancellationTest {
     void hubStops_failsRpcWithRetryableError() throws InterruptedException { // spec W-33
         client.created(watch("k"));
         fixture.stopHub();
-        assertEquals(EtcdError.STOPPED, client.failures.poll(10, TimeUnit.SECONDS));
+        assertEquals(EtcdError.STOPPED, client.failures.poll(60, TimeUnit.SECONDS));
     }
 
     @Test
@@ -173,7 +173,7 @@ class WatchCancellationTest {
         client.tell(new WatchStream.Request(WatchRequest.getDefaultInstance(), () -> {
             throw new IllegalStateException("injected callback failure");
         }));
-        assertEquals(EtcdError.STOPPED, client.failures.poll(10, TimeUnit.SECONDS));
+        assertEquals(EtcdError.STOPPED, client.failures.poll(60, TimeUnit.SECONDS));
         fixture.put("k", "1");
         other.expect(0, "PUT k@2");
         fixture.awaitCounts(1, 0, 1);

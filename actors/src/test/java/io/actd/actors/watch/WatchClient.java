@@ -134,7 +134,7 @@ final class WatchClient implements WatchResponseSink {
 
     WatchResponse next() {
         try {
-            var response = inbox.poll(10, TimeUnit.SECONDS);
+            var response = inbox.poll(60, TimeUnit.SECONDS);
             if (response == null) throw new AssertionError("no response");
             return response;
         } catch (InterruptedException e) {

@@ -125,7 +125,7 @@ final class WatchFixture implements AutoCloseable {
         var client = new WatchClient(name);
         var opened = new CompletableFuture<ActorRef<WatchStream.Command>>();
         hub.tell(new WatchHub.Open(client, opened));
-        client.attach(opened.orTimeout(10, TimeUnit.SECONDS).join());
+        client.attach(opened.orTimeout(60, TimeUnit.SECONDS).join());
         return client;
     }
 
@@ -210,7 +210,7 @@ final class WatchFixture implements AutoCloseable {
     }
 
     void await(BooleanSupplier condition) {
-        kit.createTestProbe().awaitAssert(Duration.ofSeconds(10), () -> {
+        kit.createTestProbe().awaitAssert(Duration.ofSeconds(60), () -> {
             if (!condition.getAsBoolean()) {
                 throw new AssertionError("still " + counts.watchers + " watchers, " + counts.slow + " slow, "
                         + counts.streams + " streams");

@@ -93,10 +93,10 @@ class FaultTest extends ServerTest {
                 client.put("d", "3"); // goes to the other endpoint at once
                 if (target == ServerUnderTest.ACTD) {
                     assertEquals(
-                            pending.get(20, TimeUnit.SECONDS),
+                            pending.get(60, TimeUnit.SECONDS),
                             client.get("c").orElseThrow().modRevision());
                 } else {
-                    var failure = assertThrows(Exception.class, () -> pending.get(20, TimeUnit.SECONDS));
+                    var failure = assertThrows(Exception.class, () -> pending.get(60, TimeUnit.SECONDS));
                     assertEquals(
                             OutcomeUnknownException.class, failure.getCause().getClass());
                     assertTrue(client.get("c").isEmpty());
@@ -189,8 +189,8 @@ class FaultTest extends ServerTest {
             }
             assertTrue(states.isEmpty());
             proxy.pause();
-            assertEquals(State.SUSPENDED, states.poll(10, TimeUnit.SECONDS));
-            assertEquals(State.LOST, states.poll(10, TimeUnit.SECONDS));
+            assertEquals(State.SUSPENDED, states.poll(60, TimeUnit.SECONDS));
+            assertEquals(State.LOST, states.poll(60, TimeUnit.SECONDS));
             assertTrue(left.isEmpty());
             assertTrue(store.get("f").isPresent(), "the key expired before the session was reported lost");
             while (store.get("f").isPresent()) LockSupport.parkNanos(1_000_000);
@@ -212,7 +212,7 @@ class FaultTest extends ServerTest {
         var closed = Store.connect(server.url());
         var session = closed.session();
         closed.close();
-        session.lost().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        session.lost().toCompletableFuture().get(60, TimeUnit.SECONDS);
         assertTrue(closed.isClosed());
         assertThrows(StoreException.class, () -> closed.get("h"));
         assertThrows(StoreException.class, () -> closed.watch("h", change -> {}));

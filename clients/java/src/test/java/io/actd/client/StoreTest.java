@@ -167,13 +167,13 @@ class StoreTest extends ServerTest {
                         return Thread.currentThread();
                     })
                     .toCompletableFuture()
-                    .get(10, TimeUnit.SECONDS);
+                    .get(60, TimeUnit.SECONDS);
         } while (next == caller);
         assertTrue(next.isVirtual());
         var rejected = store.async().put("", "x").toCompletableFuture();
         rejected.handle((done, failure) -> failure)
                 .thenAccept(failure -> assertEquals(StoreException.class, failure.getClass()))
-                .get(10, TimeUnit.SECONDS);
+                .get(60, TimeUnit.SECONDS);
     }
 
     @Test

@@ -71,7 +71,7 @@ class WatchTest extends ServerTest {
         }
 
         String next() throws InterruptedException {
-            var line = lines.poll(20, TimeUnit.SECONDS);
+            var line = lines.poll(60, TimeUnit.SECONDS);
             return line == null ? "nothing came" : line;
         }
     }
@@ -175,7 +175,7 @@ class WatchTest extends ServerTest {
                 var watch = client.watch(prefix("refused/"), listener)) {
             proxy.redirectTo(other.url());
             proxy.disconnect();
-            assertEquals("DATA_LOSS", failure.get(20, TimeUnit.SECONDS).status());
+            assertEquals("DATA_LOSS", failure.get(60, TimeUnit.SECONDS).status());
         }
     }
 

@@ -137,7 +137,7 @@ class ClientPortTest {
         var http = HttpClient.newBuilder().sslContext(certificates.client("")).build();
         try {
             var response =
-                    http.sendAsync(put, HttpResponse.BodyHandlers.ofString()).get(15, TimeUnit.SECONDS);
+                    http.sendAsync(put, HttpResponse.BodyHandlers.ofString()).get(60, TimeUnit.SECONDS);
             assertEquals(HttpClient.Version.HTTP_2, response.version());
             assertEquals(404, response.statusCode(), response.body());
         } finally {

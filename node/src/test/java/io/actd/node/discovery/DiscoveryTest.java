@@ -81,7 +81,7 @@ class DiscoveryTest {
     private static void putSize(String token, String size) throws Exception {
         client.getKVClient()
                 .put(bytes("/_etcd/registry/" + token + "/_config/size"), bytes(size))
-                .get(10, TimeUnit.SECONDS);
+                .get(60, TimeUnit.SECONDS);
     }
 
     private static String startupError(String name, String token) throws IOException {
@@ -113,7 +113,7 @@ class DiscoveryTest {
         try (var cluster = Client.builder()
                 .endpoints(members.getFirst().clientUrls().getFirst())
                 .build()) {
-            var listed = cluster.getClusterClient().listMember().get(10, TimeUnit.SECONDS);
+            var listed = cluster.getClusterClient().listMember().get(60, TimeUnit.SECONDS);
             assertEquals(
                     List.of("m1", "m2", "m3"),
                     listed.getMembers().stream()

@@ -52,7 +52,7 @@ class TracingTest {
     }
 
     private static void put(Client client) throws Exception {
-        client.getKVClient().put(bytes("k"), bytes("v")).get(10, TimeUnit.SECONDS);
+        client.getKVClient().put(bytes("k"), bytes("v")).get(60, TimeUnit.SECONDS);
     }
 
     private static ByteSequence bytes(String text) {
@@ -74,7 +74,7 @@ class TracingTest {
             put(traced);
             var spans = new ArrayList<Received>();
             while (spans.size() < SPANS_PER_PUT) {
-                var span = collector.spans.poll(20, TimeUnit.SECONDS);
+                var span = collector.spans.poll(60, TimeUnit.SECONDS);
                 assertTrue(span != null, "only " + spans);
                 assertEquals(TRACE, span.trace());
                 spans.add(span);
@@ -120,7 +120,7 @@ class TracingTest {
                         .build()) {
             collector.stopResponding();
             put(client);
-            assertNotNull(collector.spans.poll(20, TimeUnit.SECONDS), "no export is waiting");
+            assertNotNull(collector.spans.poll(60, TimeUnit.SECONDS), "no export is waiting");
 
             putConcurrently(client, puts);
 

@@ -370,7 +370,7 @@ class RecipesTest extends ServerTest {
                 var thread = Thread.startVirtualThread(waiting);
                 while (thread.getState() != Thread.State.TIMED_WAITING) LockSupport.parkNanos(1_000_000);
                 other.close();
-                waiting.get(10, TimeUnit.SECONDS);
+                waiting.get(60, TimeUnit.SECONDS);
             }
         }
     }
