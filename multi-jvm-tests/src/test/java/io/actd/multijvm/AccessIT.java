@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
+import io.actd.multijvm.cluster.ScrapedMetrics;
 import io.actd.multijvm.server.ExternalCommand;
+import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.Servers;
 import io.actd.testkit.Etcd;
 import io.etcd.jetcd.ByteSequence;
@@ -59,6 +61,14 @@ class AccessIT {
         assertEquals(0, result.exitCode(), result::all);
     }
 
+    /** Reads the metrics, because the status needs credentials. */
+    private static ServerProcess leader(List<ServerProcess> members) {
+        return Await.pollSlowly("a leader", () -> members.stream()
+                .filter(member ->
+                        ScrapedMetrics.of(member).value("etcd_server_is_leader").orElse(0.0) == 1)
+                .findFirst());
+    }
+
     private static ByteSequence bytes(String text) {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
@@ -99,7 +109,7 @@ class AccessIT {
                     .get(60, TimeUnit.SECONDS));
             assertTrue(String.valueOf(rejected).contains("permission denied"), rejected::toString);
 
-            var dead = members.leader();
+            var dead = leader(members.members());
             dead.kill9();
             put(byCertificate, "/app/c");
             put(byPassword, "/app/d");

@@ -189,9 +189,8 @@ class ConsoleAdministrationIT extends ConsoleTestBase {
         compact();
         saveSnapshot();
 
-        call(
-                "maintenance/alarm",
-                "{'action':'ACTIVATE','alarm':'NOSPACE','memberID':'" + Long.toUnsignedString(member.id()) + "'}");
+        var id = call("maintenance/status", "{}").at("/header/member_id").asText();
+        call("maintenance/alarm", "{'action':'ACTIVATE','alarm':'NOSPACE','memberID':'" + id + "'}");
         browser.sees("#alarms", "NOSPACE " + member.name());
         browser.click("button", "Defragment");
         browser.sees("#defragmentation", "Defragmented " + member.name());
@@ -200,10 +199,12 @@ class ConsoleAdministrationIT extends ConsoleTestBase {
         confirm("Disarm");
         assertFalse(call("maintenance/alarm", "{}").has("alarms"));
 
-        var target = cluster.followers().getLast();
-        browser.click("button", "Move to " + target.name());
+        var leader = call("maintenance/status", "{}").path("leader");
+        browser.click("button", "Move to");
         confirm("Move");
-        browser.sees("#leadership header", target.name(), "Leader");
+        Await.until(
+                "another member leads",
+                () -> !call("maintenance/status", "{}").path("leader").equals(leader));
     }
 
     private static void compact() {

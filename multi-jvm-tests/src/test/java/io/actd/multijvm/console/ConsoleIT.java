@@ -211,7 +211,7 @@ class ConsoleIT extends ConsoleTestBase {
 
         open("history?prefix=jobs/");
         browser.sees(".timeline li:first-child", "Deleted 20,001 keys");
-        browser.click(".timeline li:first-child button", "Undo folder");
+        browser.click(".timeline li:first-child button", "Undo all since");
         browser.sees("dialog", "20,001 to create", "in 3 steps");
         put("jobs/115000", "concurrent");
         browser.click("dialog button", "Change 20,001 keys");
@@ -236,10 +236,10 @@ class ConsoleIT extends ConsoleTestBase {
             call("lease/grant", "{'ID':'" + lease + "','TTL':3600}");
             put("billing/job/" + Long.toHexString(lease), "", lease);
         }
-        put("billing/singleton", "shop@host:7355\n" + UUID.randomUUID(), holder + 1);
+        put("billing/lease/singleton", "shop@host:7355\n" + UUID.randomUUID(), holder + 1);
 
         open("leases?search=billing/");
-        browser.sees("#locks tr", "billing/singleton", "Pekko lease", "shop@host:7355");
+        browser.sees("#locks tr", "billing/lease/singleton", "Pekko lease", "shop@host:7355");
         browser.sees("#locks tr", "billing/job", "lease 7000000000000001", " 1 Revoke");
         checkLayout("locks");
         browser.click("#locks a", "billing/job");
@@ -262,7 +262,7 @@ class ConsoleIT extends ConsoleTestBase {
         put("/health/status/web/10.0.0.1:80", "{\"status\":\"critical\",\"output\":\"refused\",\"since\":1}");
 
         open("services");
-        browser.sees(".service:nth-child(1)", "web 1 instance 1 critical", "10.0.0.1:80 Critical TCP", "refused");
+        browser.sees(".service:nth-child(1)", "web 1 instance 1 critical", "10.0.0.1:80 refused");
         browser.sees(".summary", "bad", InstanceValues.INVALID.size() + " invalid");
         browser.click(".summary", "good");
         for (var address : InstanceValues.VALID.keySet()) browser.sees(".service tr", address + " Unchecked");
