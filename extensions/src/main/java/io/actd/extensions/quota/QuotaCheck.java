@@ -18,9 +18,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges one write by its net effect on each quota, before it changes the store. A limit rejects a write only if the
- * write increases the figure that it limits, and the result is above the limit. The history has another rule, so that a delete
- * always succeeds, and so does any put after a compaction: puts fail once the history has reached its limit.
+ * Judges one write by its net effect on each quota, before it changes the store. A limit on keys or bytes rejects a write only if
+ * the write increases that figure, and the result is above the limit.
+ *
+ * <p>The limit on replaced and deleted revisions has another rule: puts fail once it has been reached. A delete therefore always
+ * succeeds, and so does any put after a compaction.
  *
  * <p>Either check a whole request, or report each changed key once with {@link #put} or {@link #delete} and then call
  * {@link #check()}. A check throws {@link RequestException} if the write may not proceed.
@@ -40,7 +42,7 @@ final class QuotaCheck {
         this.defaults = defaults;
     }
 
-    /** The key will have a value of this length. */
+    /** Reports that the key will have a value of this length. */
     void put(ByteString key, long valueBytes) {
         var counter = quotas.innermost(key);
         checkHistory(counter);
@@ -54,7 +56,7 @@ final class QuotaCheck {
             historyFailure = exceeded(counter.prefix, count(limit, "byte") + " of history, which a compaction frees");
     }
 
-    /** The key will not exist. */
+    /** Reports that the key will not exist. */
     void delete(ByteString key) {
         change(quotas.innermost(key), key, LiveSize.ZERO);
     }
@@ -83,7 +85,7 @@ final class QuotaCheck {
         return limit > 0 && change > 0 && used + change > limit;
     }
 
-    /** Does not tell the usage, because the caller may lack the permission to read it. */
+    /** The error does not tell the usage, because the caller may lack the permission to read it. */
     private static RequestException exceeded(ByteString prefix, String limit) {
         return new RequestException(
                 EtcdError.QUOTA_EXCEEDED, "prefix \"" + TextFormat.escapeBytes(prefix) + "\" is limited to " + limit);

@@ -30,10 +30,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The quotas of prefixes and roles, and how much of each prefix is used. Only the limits are stored: the usage is counted
- * from the key index when a quota is loaded or created, and then follows the store's writes. The history is counted again
- * at a compaction. Without quotas, the table does not listen to the store at all. Modified by the writer thread, readable
- * from any thread.
+ * The quotas of prefixes and roles, and how much of each prefix is used.
+ *
+ * <p>Only the limits are stored. The usage is counted from the key index when a quota is loaded or created, and then follows the
+ * writes of the store. Without a quota of a prefix, the table does not listen to the store at all.
+ *
+ * <p>The history of a prefix consists of its replaced and deleted revisions. It is counted again at each compaction.
  */
 public final class QuotaTable implements Table, WriteListener {
 

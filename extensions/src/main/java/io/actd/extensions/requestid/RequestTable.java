@@ -23,14 +23,13 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Safety depends on no clock.</b> The table remembers the creation times of the IDs that it evicts, and
  * {@link #check} rejects those times. An ID that was added is therefore always either found or rejected.
  *
- * <p><b>Nobody can evict much of what others need.</b> A partition has the IDs of one user from one hour, and evicts its
- * oldest first. When the whole table is full, the largest partition shrinks. The hour keeps IDs from a wrong clock apart
- * from the others. A tenant also has
- * a limit for all its partitions together.
+ * <p><b>One user cannot evict much of what others need.</b> A partition has the IDs that one user has created in one hour, and
+ * evicts its oldest IDs first. When the whole table is full, the largest partition shrinks. The division into hours keeps the IDs
+ * from a wrong clock apart from the others. A log entry may also limit all partitions of its user together.
  *
- * <p><b>A clock that is set back repeats times,</b> and a new ID with the time of an evicted one looks like its retry. So
- * results stay for a day while there is room, and if the current time was evicted nevertheless, {@link #usableMillis} names
- * a later one.
+ * <p><b>A clock that is set back repeats times.</b> A new ID with the time of an evicted one then looks like a retry. To make that
+ * rare, results stay for a day while there is room. If the current time was evicted nevertheless, {@link #usableMillis} tells the
+ * client a later one.
  *
  * <p>All times are Unix milliseconds from the log. The limits are part of the replicated behavior: changing one needs a
  * new {@link Feature}. Only {@link #get} and {@link #sizeBytes} may run outside the writer thread.

@@ -2,7 +2,7 @@ package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
 
-/** Follows the changes to the keys of a store. It is called on the writer thread, before the key index has the change. */
+/** Follows the changes to the keys of a store. A write calls it on the writer thread, before the key index has the change. */
 public interface WriteListener {
     /** Reports that a key is about to get a value of this length. */
     void onPut(ByteString key, int valueBytes);

@@ -15,7 +15,7 @@ public interface LeaseView {
      * @param ownerId see {@link LeaseTable#setOwner}; 0 for none
      */
     record LeaseInfo(long leaseId, long ttlSeconds, long remainingSeconds, long grantId, long ownerId) {
-        /** Creates a lease that counts against no quota. */
+        /** Creates a lease without an owner. */
         public LeaseInfo(long leaseId, long ttlSeconds, long remainingSeconds, long grantId) {
             this(leaseId, ttlSeconds, remainingSeconds, grantId, 0);
         }
