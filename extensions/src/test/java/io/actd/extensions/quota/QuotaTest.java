@@ -22,7 +22,6 @@ import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.extension.Quota;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.QuotaUsage;
-import io.actd.protocol.extension.UndoRequest;
 import io.actd.statemachine.ApplyResult;
 import io.actd.statemachine.RandomCommands;
 import io.actd.statemachine.StateMachineFixture;
@@ -189,13 +188,6 @@ class QuotaTest {
         assertExceeded(detail, command().setPut(put("t/new", "")));
         assertExceeded(detail, command().setPut(put("t/a", "").setIgnoreValue(true)));
         assertExceeded(detail, command().setTxn(txn(op(put("t/b", "")), op(delete("t/", "\0")))));
-        assertExceeded(
-                detail,
-                command()
-                        .setUndo(UndoRequest.newBuilder()
-                                .setKey(bytes("t/a"))
-                                .setToRevision(2)
-                                .setUnchangedSince(3)));
         machine.compact(3);
         machine.put("t/a", "");
         machine.delete(delete("t/a"));

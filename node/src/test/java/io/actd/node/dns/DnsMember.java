@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.actd.actors.member.MemberApi;
+import io.actd.extensions.quota.QuotaTable;
 import io.actd.extensions.registry.client.LocalClient;
 import io.actd.extensions.registry.client.Tenants;
 import io.actd.node.config.NodeConfig;
@@ -72,7 +73,11 @@ final class DnsMember implements AutoCloseable {
     }
 
     LocalClient local() {
-        return new LocalClient(Objects.requireNonNull(node).processor(), () -> new Tenants(List.of()));
+        var running = Objects.requireNonNull(node);
+        return new LocalClient(
+                running.processor(),
+                () -> new Tenants(
+                        QuotaTable.of(running.member().state().current()).prefixes()));
     }
 
     MemberApi api() {
