@@ -9,6 +9,7 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberExtensions;
 import io.actd.actors.peer.InMemoryNetwork;
 import io.actd.actors.peer.PeerConfig;
+import io.actd.persistence.testkit.PausableClock;
 import io.actd.protocol.Feature;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.HashKVResponse;

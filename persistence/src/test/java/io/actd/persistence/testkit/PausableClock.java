@@ -1,22 +1,26 @@
-package io.actd.grpc;
+package io.actd.persistence.testkit;
 
-import com.google.common.base.Stopwatch;
 import io.actd.persistence.environment.Clock;
 import java.time.Duration;
 
-/** The system clock, whose monotonic time a test can pause. */
+/** The system clock, whose monotonic time a test can pause and advance. */
 public final class PausableClock implements Clock {
     private final Clock system = Clock.system();
-    private final Stopwatch time = Stopwatch.createStarted();
+    private long offsetNanos;
+    private boolean paused;
 
-    public synchronized void setPaused(boolean paused) {
-        if (paused && time.isRunning()) time.stop();
-        else if (!paused && !time.isRunning()) time.start();
+    public synchronized void setPaused(boolean pause) {
+        if (pause != paused) offsetNanos += pause ? system.nanoTime() : -system.nanoTime();
+        paused = pause;
+    }
+
+    public synchronized void advance(Duration duration) {
+        offsetNanos += duration.toNanos();
     }
 
     @Override
     public synchronized long nanoTime() {
-        return time.elapsed().toNanos();
+        return paused ? offsetNanos : offsetNanos + system.nanoTime();
     }
 
     @Override
