@@ -19,6 +19,7 @@
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId><version>${java.diff.utils.version}</version></dependency>
+    <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>1.22.0</version></dependency> <!-- a compact set of longs; Pekko's version -->
     <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId></dependency>
     <!-- Backups to object storage, with the blocking HTTP client only. Web identity and assumed roles need STS. -->
     <dependency>

@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.common.io.Closer;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.cluster.FaultCounters.Kind;
-import io.actd.multijvm.load.HistoryVerifier;
-import io.actd.multijvm.load.Load;
 import io.actd.multijvm.report.TestCounters;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;

@@ -7,7 +7,7 @@ import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.DuplexStream;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.client.ResponseLength;
-import io.actd.multijvm.load.Flood;
+import io.actd.multijvm.cluster.Flood;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.Servers;

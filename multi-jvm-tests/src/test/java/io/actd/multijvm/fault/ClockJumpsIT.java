@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
-import io.actd.multijvm.load.Load;
+import io.actd.multijvm.cluster.Load;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,7 @@
 package io.actd.multijvm.fault;
 
 import io.actd.multijvm.cluster.FaultCluster;
-import io.actd.multijvm.load.Load;
+import io.actd.multijvm.cluster.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -3,7 +3,7 @@ package io.actd.multijvm.fault;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
-import io.actd.multijvm.load.Load;
+import io.actd.multijvm.cluster.Load;
 import io.actd.multijvm.report.TestCounters;
 import java.time.Duration;
 import java.util.SplittableRandom;

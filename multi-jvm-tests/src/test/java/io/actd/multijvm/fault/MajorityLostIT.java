@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
-import io.actd.multijvm.load.Load;
+import io.actd.multijvm.cluster.Load;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
-import io.actd.multijvm.load.Load;
+import io.actd.multijvm.cluster.Load;
 import io.actd.protocol.extension.MembershipEvent.Action;
 import io.actd.protocol.extension.MembershipEvent.Cause;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.actd.multijvm.fault;
 
 import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.DiskSpaceClient;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.cluster.SmallDiskContent;
-import io.actd.multijvm.load.DiskSpaceClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -2,8 +2,8 @@ package io.actd.multijvm.fault;
 
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.cluster.Load;
 import io.actd.multijvm.cluster.SmallDiskContent;
-import io.actd.multijvm.load.Load;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.actd.multijvm.load;
+package io.actd.multijvm.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Message;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;

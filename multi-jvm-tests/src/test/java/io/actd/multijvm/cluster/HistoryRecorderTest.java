@@ -1,4 +1,4 @@
-package io.actd.multijvm.load;
+package io.actd.multijvm.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

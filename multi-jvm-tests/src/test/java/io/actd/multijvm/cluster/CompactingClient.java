@@ -1,4 +1,4 @@
-package io.actd.multijvm.load;
+package io.actd.multijvm.cluster;
 
 import io.actd.multijvm.client.Await;
 import io.actd.protocol.api.CompactionRequest;

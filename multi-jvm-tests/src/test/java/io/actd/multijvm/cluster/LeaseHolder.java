@@ -1,8 +1,8 @@
-package io.actd.multijvm.load;
+package io.actd.multijvm.cluster;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.load.LeaseRecorder.Lease;
+import io.actd.multijvm.cluster.LeaseRecorder.Lease;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;

@@ -1,4 +1,4 @@
-package io.actd.multijvm.load;
+package io.actd.multijvm.cluster;
 
 import io.actd.protocol.mvcc.Event;
 import io.actd.testkit.check.LeaseHistory;

@@ -1,8 +1,7 @@
-package io.actd.multijvm.load;
+package io.actd.multijvm.cluster;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchCreateRequest.FilterType;
 import io.actd.protocol.api.WatchGrpc;

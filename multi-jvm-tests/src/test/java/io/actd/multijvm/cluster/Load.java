@@ -1,10 +1,9 @@
-package io.actd.multijvm.load;
+package io.actd.multijvm.cluster;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.api.KVGrpc;

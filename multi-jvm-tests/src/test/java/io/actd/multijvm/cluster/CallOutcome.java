@@ -1,4 +1,4 @@
-package io.actd.multijvm.load;
+package io.actd.multijvm.cluster;
 
 /** The outcome of a call, as far as its client knows it. */
 enum CallOutcome {

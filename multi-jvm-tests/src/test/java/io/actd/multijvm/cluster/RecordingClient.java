@@ -1,8 +1,7 @@
-package io.actd.multijvm.load;
+package io.actd.multijvm.cluster;
 
 import com.google.protobuf.Message;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;

@@ -1,7 +1,6 @@
-package io.actd.multijvm.load;
+package io.actd.multijvm.cluster;
 
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.mvcc.Event;
 import io.actd.testkit.check.History;
