@@ -315,6 +315,26 @@ class LimitsTest {
     }
 
     @Test
+    void manyStalledUploads_leaveHalfOfTheirConnectionsShareToOtherCalls() throws Exception {
+        heapBytes = 128 << 20;
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            var requests = server.member().memory().of(MemoryBudgets.Budget.REQUESTS);
+            for (int i = 0; i < 100; i++) {
+                send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.KV/Put"));
+                send(socket, DATA, 0, 2 * i + 1, new byte[] {0, 0, 4, 0, 0}); // 256 KiB are announced
+            }
+            await("uploads are admitted", () -> requests.usedBytes() > requests.limitBytes() / 4);
+            var get = RangeRequest.newBuilder().setKey(bytes("k")).build();
+            for (int stream : List.of(201, 203)) { // the second follows the admission of all earlier requests
+                sendRequest(socket, stream, "/etcdserverpb.KV/Range", get);
+                next(socket, DATA);
+            }
+            assertTrue(requests.usedBytes() < requests.limitBytes() / 2);
+        }
+    }
+
+    @Test
     void idleStreamsOfOneConnection_doNotStarveOthers() throws Exception {
         heapBytes = 128 << 20;
         try (var server = start(0, "");
