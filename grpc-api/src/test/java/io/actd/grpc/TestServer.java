@@ -13,7 +13,9 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberExtensions;
 import io.actd.actors.member.StorageSettings;
-import io.actd.actors.peer.PeerNetwork;
+import io.actd.actors.peer.PeerAddress;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerTransport;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.rpc.FrameValidator;
@@ -41,6 +43,7 @@ import java.net.InetSocketAddress;
 import java.net.URL;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.Random;
@@ -233,7 +236,7 @@ public final class TestServer implements AutoCloseable {
                         new MemberDependencies(
                                 options.environment,
                                 StorageSettings.DEFAULT,
-                                PeerNetwork.NONE,
+                                (guardian, identity, listener) -> new NoPeers(),
                                 MemberMetrics.NONE,
                                 options.extensions),
                         opened -> {},
@@ -385,5 +388,16 @@ public final class TestServer implements AutoCloseable {
                 .toCompletableFuture()
                 .get(60, TimeUnit.SECONDS);
         system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    }
+
+    private static final class NoPeers implements PeerTransport {
+        @Override
+        public void send(PeerMessage message) {}
+
+        @Override
+        public void members(Collection<PeerAddress> members) {}
+
+        @Override
+        public void introduce(PeerAddress member) {}
     }
 }

@@ -1,10 +1,7 @@
 package io.actd.raft;
 
-import io.actd.raft.Effect.DropReason;
-import io.actd.raft.Effect.ReadDropped;
 import io.actd.raft.Effect.RoleName;
 import io.actd.raft.Message.RequestVote;
-import java.util.List;
 
 /**
  * The candidate role (§5.2): the member has incremented its term, voted for itself and requested votes from its peers.
@@ -122,21 +119,6 @@ final class Candidate implements Role {
     }
 
     @Override
-    public Role propose(Entry.Type type, List<Payload> payloads) {
-        drop(DropReason.NO_LEADER, payloads);
-        return this;
-    }
-
-    @Override
-    public Role readIndex(long readId) {
-        state.report(new ReadDropped(readId));
-        return this;
-    }
-
-    @Override
-    public void onExit() {}
-
-    @Override
     public RaftState state() {
         return state;
     }
@@ -144,15 +126,5 @@ final class Candidate implements Role {
     @Override
     public RoleName name() {
         return RoleName.CANDIDATE;
-    }
-
-    @Override
-    public long leader() {
-        return 0;
-    }
-
-    @Override
-    public boolean hasCurrentLeader() {
-        return false;
     }
 }

@@ -290,11 +290,6 @@ final class Follower implements Role {
     }
 
     @Override
-    public Role onPersisted() {
-        return this;
-    }
-
-    @Override
     public Role onMembershipChanged() {
         return this;
     }

@@ -48,33 +48,6 @@ public record Membership(SortedSet<Long> voters, SortedSet<Long> learners) {
         return voters.contains(id) || learners.contains(id);
     }
 
-    /** Returns a copy with {@code id} as a voter; a learner with that id is promoted. */
-    public Membership withVoter(long id) {
-        var v = sorted(voters);
-        v.add(id);
-        var l = sorted(learners);
-        l.remove(id);
-        return new Membership(v, l);
-    }
-
-    /** Returns a copy with {@code id} as a learner; a voter with that id is demoted. */
-    public Membership withLearner(long id) {
-        var v = sorted(voters);
-        v.remove(id);
-        var l = sorted(learners);
-        l.add(id);
-        return new Membership(v, l);
-    }
-
-    /** Returns a copy without {@code id}, which need not be a member. */
-    public Membership without(long id) {
-        var v = sorted(voters);
-        v.remove(id);
-        var l = sorted(learners);
-        l.remove(id);
-        return new Membership(v, l);
-    }
-
     private static TreeSet<Long> sorted(Set<Long> ids) {
         var set = new TreeSet<>(Long::compareUnsigned);
         set.addAll(ids);

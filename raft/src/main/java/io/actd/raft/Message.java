@@ -27,21 +27,11 @@ public sealed interface Message {
      */
     record RequestVote(
             long from, long to, long term, EntryId last, boolean preVote, boolean leadershipTransfer, EntryId committed)
-            implements Message {
-        /** Creates a request that reports no committed entry. */
-        public RequestVote(long from, long to, long term, EntryId last, boolean preVote, boolean leadershipTransfer) {
-            this(from, to, term, last, preVote, leadershipTransfer, EntryId.ZERO);
-        }
-    }
+            implements Message {}
 
     /** Response to {@link RequestVote}, with the last entry that the voter knows to be committed. */
     record RequestVoteResponse(long from, long to, long term, boolean preVote, boolean granted, EntryId committed)
-            implements Message {
-        /** Creates a response that reports no committed entry. */
-        public RequestVoteResponse(long from, long to, long term, boolean preVote, boolean granted) {
-            this(from, to, term, preVote, granted, EntryId.ZERO);
-        }
-    }
+            implements Message {}
 
     /**
      * AppendEntries RPC with entries, or an empty probe (§5.3).

@@ -1,10 +1,7 @@
 package io.actd.raft;
 
-import io.actd.raft.Effect.DropReason;
-import io.actd.raft.Effect.ReadDropped;
 import io.actd.raft.Effect.RoleName;
 import io.actd.raft.Message.RequestVote;
-import java.util.List;
 
 /**
  * The pre-candidate role: checks whether it could win an election before it increments its term, so that a member
@@ -92,29 +89,9 @@ final class PreCandidate implements Role {
     }
 
     @Override
-    public Role onPersisted() {
-        return this;
-    }
-
-    @Override
     public Role onMembershipChanged() {
         return state.mayCampaign() ? tallyVotes() : follow(0);
     }
-
-    @Override
-    public Role propose(Entry.Type type, List<Payload> payloads) {
-        drop(DropReason.NO_LEADER, payloads);
-        return this;
-    }
-
-    @Override
-    public Role readIndex(long readId) {
-        state.report(new ReadDropped(readId));
-        return this;
-    }
-
-    @Override
-    public void onExit() {}
 
     @Override
     public RaftState state() {
@@ -124,15 +101,5 @@ final class PreCandidate implements Role {
     @Override
     public RoleName name() {
         return RoleName.PRE_CANDIDATE;
-    }
-
-    @Override
-    public long leader() {
-        return 0;
-    }
-
-    @Override
-    public boolean hasCurrentLeader() {
-        return false;
     }
 }

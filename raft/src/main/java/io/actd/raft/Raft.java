@@ -3,6 +3,7 @@ package io.actd.raft;
 import io.actd.raft.Message.AppendEntriesResponse;
 import io.actd.raft.Message.RequestVote;
 import io.actd.raft.Message.RequestVoteResponse;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 
@@ -23,11 +24,12 @@ public final class Raft {
     }
 
     /**
-     * Processes one event and returns the effects that the caller must execute, in order.
+     * Processes one event and returns the effects that the caller must execute, in this order: the role change; notifications for the
+     * caller; at most one {@code Persist}; messages and I/O requests; at most one {@code Commit}; reads that may run.
      *
      * @throws LogRollbackException if the leader shows that this member has lost entries that it acknowledged
      */
-    public Step on(Event event) {
+    public List<Effect> on(Event event) {
         boolean saveCommit = false;
         switch (event) {
             case Event.Tick tick -> {

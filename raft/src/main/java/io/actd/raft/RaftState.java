@@ -336,7 +336,7 @@ final class RaftState {
      * @param saveCommit write the commit index even if nothing else has changed. It is only a hint, so it is normally
      *     saved along with other writes, and alone at most once per tick
      */
-    Step finish(Role role, boolean saveCommit) {
+    List<Effect> finish(Role role, boolean saveCommit) {
         return step.build(roleChange(role), persist(saveCommit), commit());
     }
 

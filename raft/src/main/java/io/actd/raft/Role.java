@@ -21,10 +21,14 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     RoleName name();
 
     /** The leader of the current term, 0 if unknown. */
-    long leader();
+    default long leader() {
+        return 0;
+    }
 
     /** Leader stickiness: true if a leader was in contact within the minimum election timeout (§6, thesis §4.2.3). */
-    boolean hasCurrentLeader();
+    default boolean hasCurrentLeader() {
+        return false;
+    }
 
     Role tick();
 
@@ -32,17 +36,27 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     Role receive(Message message);
 
     /** Called when entries, a term or a vote have become durable. */
-    Role onPersisted();
+    default Role onPersisted() {
+        return this;
+    }
 
     /** Called after a conf change or a snapshot is applied. */
     Role onMembershipChanged();
 
-    Role propose(Entry.Type type, List<Payload> payloads);
+    /** Drops the proposal, unless the role knows a leader. */
+    default Role propose(Entry.Type type, List<Payload> payloads) {
+        drop(DropReason.NO_LEADER, payloads);
+        return this;
+    }
 
-    Role readIndex(long readId);
+    /** Drops the read, unless the role knows a leader. */
+    default Role readIndex(long readId) {
+        state().report(new Effect.ReadDropped(readId));
+        return this;
+    }
 
     /** Called when this role is replaced. Fails the requests that only this role could have completed. */
-    void onExit();
+    default void onExit() {}
 
     /** §5.2: starts an election, with a pre-vote if so configured (thesis §9.6). */
     default Role campaign() {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the effects of one event by kind and puts them in the order that {@link Step} specifies. */
+/** Collects the effects of one event by kind and puts them in the order that {@link Raft#on} specifies. */
 final class StepBuilder {
     /** Effects that the caller must see before anything is written or sent. */
     private final List<Effect> notifications = new ArrayList<>();
@@ -51,13 +51,13 @@ final class StepBuilder {
     }
 
     /** Orders the effects and resets the builder. */
-    Step build(List<Effect> roleChange, List<Persist> persist, List<Effect> commit) {
+    List<Effect> build(List<Effect> roleChange, List<Persist> persist, List<Effect> commit) {
         if (notifications.isEmpty()
                 && sends.isEmpty()
                 && reads.isEmpty()
                 && roleChange.isEmpty()
                 && persist.isEmpty()) {
-            return commit.isEmpty() ? Step.NOTHING : new Step(commit);
+            return commit;
         }
         List<Effect> ordered = new ArrayList<>(roleChange);
         ordered.addAll(notifications);
@@ -70,6 +70,6 @@ final class StepBuilder {
         sendAfterPersist.clear();
         sends.clear();
         reads.clear();
-        return new Step(List.copyOf(ordered));
+        return List.copyOf(ordered);
     }
 }

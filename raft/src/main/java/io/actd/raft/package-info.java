@@ -7,7 +7,7 @@
  * order.
  *
  * <pre>
- *  Event ──▶ Raft.on ──▶ Step(effects in order)
+ *  Event ──▶ Raft.on ──▶ Effects, in order
  *                           Persist   hard state, entries; then send
  *                           Send      depends on no pending write
  *                           Commit    entries to apply

@@ -98,7 +98,8 @@ class DuplicateMessageTest {
         var node = SingleNodeFixture.inTerm(1).receive(SingleNodeFixture.requestVote(2, 2, EntryId.ZERO));
         node.clearRecorded();
         node.receive(SingleNodeFixture.requestVote(2, 2, EntryId.ZERO));
-        assertEquals(List.of(new Message.RequestVoteResponse(1, 2, 2, false, true)), node.sent(Message.class));
+        assertEquals(
+                List.of(new Message.RequestVoteResponse(1, 2, 2, false, true, EntryId.ZERO)), node.sent(Message.class));
         assertTrue(node.seen(Effect.Persist.class).isEmpty());
     }
 

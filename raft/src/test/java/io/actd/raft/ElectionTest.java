@@ -103,8 +103,8 @@ class ElectionTest {
                 new HardState(5, 1, 0), node.seen(Effect.Persist.class).get(0).hardState());
         assertEquals(
                 List.of(
-                        new RequestVote(1, 2, 5, id(4, 2), false, false),
-                        new RequestVote(1, 3, 5, id(4, 2), false, false)),
+                        new RequestVote(1, 2, 5, id(4, 2), false, false, EntryId.ZERO),
+                        new RequestVote(1, 3, 5, id(4, 2), false, false, EntryId.ZERO)),
                 node.sent(RequestVote.class));
     }
 
@@ -113,9 +113,9 @@ class ElectionTest {
     void majorityOfVoters_winsElection() {
         var node = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote)
                 .on(new Event.Campaign());
-        node.receive(new RequestVoteResponse(9, 1, 1, false, true)); // not a member
+        node.receive(new RequestVoteResponse(9, 1, 1, false, true, EntryId.ZERO)); // not a member
         assertEquals(RoleName.CANDIDATE, node.raft.role());
-        node.receive(new RequestVoteResponse(3, 1, 1, false, true));
+        node.receive(new RequestVoteResponse(3, 1, 1, false, true, EntryId.ZERO));
         assertEquals(RoleName.LEADER, node.raft.role());
     }
 
@@ -180,8 +180,9 @@ class ElectionTest {
     @Test
     void voteDenied_retriesWithinHalfAnElectionTimeout() {
         var node = SingleNodeFixture.inTerm(0).on(new Event.Campaign());
-        node.receive(new RequestVoteResponse(2, 1, 1, true, true));
-        node.receive(new RequestVoteResponse(2, 1, 1, false, false)).tick(5);
+        node.receive(new RequestVoteResponse(2, 1, 1, true, true, EntryId.ZERO));
+        node.receive(new RequestVoteResponse(2, 1, 1, false, false, EntryId.ZERO))
+                .tick(5);
         assertEquals(2, node.lastSent(RequestVote.class).term());
         assertEquals(RoleName.PRE_CANDIDATE, node.raft.role());
     }
@@ -195,9 +196,12 @@ class ElectionTest {
         assertTrue(node.sent(RequestVote.class).isEmpty());
         node.write();
         assertEquals(2, node.sent(RequestVote.class).size());
-        node.receive(new RequestVoteResponse(2, 1, 1, false, false)).clearRecorded();
+        node.receive(new RequestVoteResponse(2, 1, 1, false, false, EntryId.ZERO))
+                .clearRecorded();
         node.tick(1);
-        assertEquals(List.of(new RequestVote(1, 3, 1, EntryId.ZERO, false, false)), node.sent(RequestVote.class));
+        assertEquals(
+                List.of(new RequestVote(1, 3, 1, EntryId.ZERO, false, false, EntryId.ZERO)),
+                node.sent(RequestVote.class));
     }
 
     // §5.2: election timeouts are chosen randomly from a fixed interval.
@@ -258,7 +262,7 @@ class ElectionTest {
     @Test
     void recentLeaderContact_transferVoteIsGranted() {
         var node = SingleNodeFixture.inTerm(1);
-        node.receive(node.heartbeat(0)).receive(new RequestVote(3, 1, 2, EntryId.ZERO, false, true));
+        node.receive(node.heartbeat(0)).receive(new RequestVote(3, 1, 2, EntryId.ZERO, false, true, EntryId.ZERO));
         assertTrue(node.lastSent(RequestVoteResponse.class).granted());
     }
 
@@ -271,7 +275,7 @@ class ElectionTest {
         assertTrue(node.lastSent(RequestVote.class).preVote());
         assertEquals(5, node.lastSent(RequestVote.class).term());
         assertTrue(node.seen(Effect.Persist.class).isEmpty());
-        node.receive(new RequestVoteResponse(3, 1, 5, true, true));
+        node.receive(new RequestVoteResponse(3, 1, 5, true, true, EntryId.ZERO));
         assertEquals(RoleName.CANDIDATE, node.raft.role());
         assertEquals(5, node.raft.currentTerm());
     }
@@ -280,16 +284,19 @@ class ElectionTest {
     @Test
     void preVoteResponseMissing_requestIsRetried() {
         var node = SingleNodeFixture.inTerm(4).on(new Event.Campaign());
-        node.receive(new RequestVoteResponse(2, 1, 4, true, false)).clearRecorded();
+        node.receive(new RequestVoteResponse(2, 1, 4, true, false, EntryId.ZERO))
+                .clearRecorded();
         node.tick(1);
-        assertEquals(List.of(new RequestVote(1, 3, 5, EntryId.ZERO, true, false)), node.sent(RequestVote.class));
+        assertEquals(
+                List.of(new RequestVote(1, 3, 5, EntryId.ZERO, true, false, EntryId.ZERO)),
+                node.sent(RequestVote.class));
     }
 
     @Test
     void preVoteDeniedByMajority_staysInTerm() {
         var node = SingleNodeFixture.inTerm(4).on(new Event.Campaign());
-        node.receive(new RequestVoteResponse(2, 1, 4, true, false))
-                .receive(new RequestVoteResponse(3, 1, 4, true, false));
+        node.receive(new RequestVoteResponse(2, 1, 4, true, false, EntryId.ZERO))
+                .receive(new RequestVoteResponse(3, 1, 4, true, false, EntryId.ZERO));
         assertEquals(RoleName.FOLLOWER, node.raft.role());
         assertEquals(4, node.raft.currentTerm());
     }
@@ -319,7 +326,7 @@ class ElectionTest {
         assertTrue(node.lastSent(RequestVoteResponse.class).granted());
         assertEquals(RoleName.FOLLOWER, node.raft.role());
         assertEquals(4, node.raft.currentTerm());
-        node.receive(new RequestVoteResponse(3, 1, 5, true, true));
+        node.receive(new RequestVoteResponse(3, 1, 5, true, true, EntryId.ZERO));
         assertEquals(RoleName.FOLLOWER, node.raft.role());
     }
 

@@ -25,7 +25,7 @@ class MembershipTest {
         assertEquals(DropReason.CONF_CHANGE_PENDING, dropped(node));
         node.receive(node.ack(2, 2)).change("learner 5");
         assertEquals(DropReason.CONF_CHANGE_PENDING, dropped(node));
-        node.on(new Event.MembershipApplied(2, SingleNodeFixture.THREE.withLearner(4)))
+        node.on(new Event.MembershipApplied(2, Memberships.withLearner(SingleNodeFixture.THREE, 4)))
                 .clearRecorded();
         assertEquals(1, node.change("learner 5").seen(Effect.Appended.class).size());
     }
@@ -49,7 +49,7 @@ class MembershipTest {
         node.receive(node.ack(2, 2)).change("learner 5");
         assertEquals(2, node.raft.commitIndex());
         assertEquals(DropReason.CONF_CHANGE_PENDING, dropped(node));
-        node.on(new Event.MembershipApplied(1, SingleNodeFixture.THREE.withLearner(4)))
+        node.on(new Event.MembershipApplied(1, Memberships.withLearner(SingleNodeFixture.THREE, 4)))
                 .clearRecorded();
         assertEquals(1, node.change("learner 5").seen(Effect.Appended.class).size());
     }
@@ -72,7 +72,7 @@ class MembershipTest {
                 .tick(30);
         assertEquals(RoleName.FOLLOWER, node.raft.role());
         assertEquals(0, node.raft.leader());
-        node.on(new Event.MembershipApplied(1, SingleNodeFixture.THREE.withVoter(4)))
+        node.on(new Event.MembershipApplied(1, Memberships.withVoter(SingleNodeFixture.THREE, 4)))
                 .tick(1);
         assertEquals(RoleName.PRE_CANDIDATE, node.raft.role());
     }
@@ -105,7 +105,7 @@ class MembershipTest {
     void learner_receivesLogButDoesNotCountForCommit() {
         var node = SingleNodeFixture.leader().change("learner 4");
         node.receive(node.ack(2, 2));
-        node.on(new Event.MembershipApplied(2, SingleNodeFixture.THREE.withLearner(4)));
+        node.on(new Event.MembershipApplied(2, Memberships.withLearner(SingleNodeFixture.THREE, 4)));
         assertEquals(4, node.lastSent(AppendEntries.class).to());
         node.propose("a").receive(node.ack(4, 3));
         assertEquals(2, node.raft.commitIndex());
@@ -118,10 +118,10 @@ class MembershipTest {
     void leaderRemoved_transfersLeadershipOnceApplied() {
         var node = SingleNodeFixture.leader().change("remove 1");
         node.receive(node.ack(2, 2)).clearRecorded();
-        node.on(new Event.MembershipApplied(2, SingleNodeFixture.THREE.without(1)));
+        node.on(new Event.MembershipApplied(2, Memberships.without(SingleNodeFixture.THREE, 1)));
         assertEquals(List.of(new Message.TimeoutNow(1, 2, 1)), node.sent(Message.TimeoutNow.class));
         assertEquals(DropReason.NOT_A_MEMBER, dropped(node.propose("a")));
-        node.receive(new Message.RequestVote(2, 1, 2, new EntryId(1, 2), false, true));
+        node.receive(new Message.RequestVote(2, 1, 2, new EntryId(1, 2), false, true, EntryId.ZERO));
         assertEquals(RoleName.FOLLOWER, node.raft.role());
         assertTrue(node.lastSent(Message.RequestVoteResponse.class).granted());
     }
@@ -132,7 +132,7 @@ class MembershipTest {
     void leaderRemoved_heartbeatsForElectionTimeoutThenStepsDown() {
         var node = SingleNodeFixture.leader().change("remove 1");
         node.receive(node.ack(2, 2));
-        node.on(new Event.MembershipApplied(2, SingleNodeFixture.THREE.without(1)))
+        node.on(new Event.MembershipApplied(2, Memberships.without(SingleNodeFixture.THREE, 1)))
                 .clearRecorded();
         node.tick(9);
         assertEquals(
@@ -196,14 +196,14 @@ class MembershipTest {
     @Test
     void memberRemoved_commitIndexIsRecomputed() {
         var node = SingleNodeFixture.leader();
-        var four = SingleNodeFixture.THREE.withVoter(4);
+        var four = Memberships.withVoter(SingleNodeFixture.THREE, 4);
         node.change("add 4").receive(node.ack(2, 2));
         node.on(new Event.MembershipApplied(2, four));
         node.change("remove 4");
         node.receive(node.ack(2, 3)).receive(node.ack(3, 3));
         node.propose("a").receive(node.ack(2, 4)).clearRecorded();
         assertEquals(3, node.raft.commitIndex(), "two of four are not a majority");
-        node.on(new Event.MembershipApplied(3, four.without(4)));
+        node.on(new Event.MembershipApplied(3, Memberships.without(four, 4)));
         assertEquals(4, node.raft.commitIndex(), "two of three are");
         node.tick(1);
         assertTrue(node.sent(Message.Heartbeat.class).stream().noneMatch(m -> m.to() == 4));
@@ -326,7 +326,7 @@ class MembershipTest {
     @Test
     void transfereeBecomesLeader_transferIsReportedComplete() {
         var node = SingleNodeFixture.leader().on(new Event.TransferLeadership(2));
-        node.receive(new Message.RequestVote(2, 1, 2, node.raft.lastEntry(), false, true));
+        node.receive(new Message.RequestVote(2, 1, 2, node.raft.lastEntry(), false, true, EntryId.ZERO));
         assertTrue(node.seen(Effect.TransferEnded.class).isEmpty());
         node.receive(node.heartbeat(0));
         assertEquals(List.of(new Effect.TransferEnded(2, true)), node.seen(Effect.TransferEnded.class));
@@ -342,7 +342,7 @@ class MembershipTest {
     @Test
     void transferToNonVoterOrOnFollower_failsImmediately() {
         var withLearner = SingleNodeFixture.of(
-                        SingleNodeFixture.THREE.withLearner(4), HardState.ZERO, UnaryOperator.identity())
+                        Memberships.withLearner(SingleNodeFixture.THREE, 4), HardState.ZERO, UnaryOperator.identity())
                 .elect();
         assertEquals(RoleName.LEADER, withLearner.raft.role());
         assertEquals(

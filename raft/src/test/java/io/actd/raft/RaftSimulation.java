@@ -61,7 +61,7 @@ final class RaftSimulation implements TestNode.Environment {
         boolean checkQuorum = random.nextBoolean();
         var membership = Membership.of(LongStream.rangeClosed(1, voters).boxed().collect(Collectors.toSet()), Set.of());
         for (long id = 1; id <= voters + 2; id++) { // the last two are not members yet
-            var config = RaftConfig.builder(id)
+            var config = new RaftConfigBuilder(id)
                     .preVote(preVote)
                     .checkQuorum(checkQuorum)
                     .maxInflightMessages(3)

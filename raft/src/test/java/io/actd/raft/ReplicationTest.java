@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** §5.3 and §5.4.2 of the Raft paper, and the durability requirements of Figure 2: one test per statement. */
 class ReplicationTest {
-    private static UnaryOperator<RaftConfig.Builder> window(int messages, long bytes, int messageBytes) {
+    private static UnaryOperator<RaftConfigBuilder> window(int messages, long bytes, int messageBytes) {
         return config -> config.maxInflightMessages(messages)
                 .maxInflightBytes(bytes)
                 .maxMessageBytes(messageBytes)
@@ -299,11 +299,11 @@ class ReplicationTest {
                 SingleNodeFixture.entries(1, 1, 1, 1, 1),
                 SingleNodeFixture.THREE,
                 1);
-        var raft = new Raft(RaftConfig.of(1), recovered, new Random(1));
-        var commit = (Effect.Commit) raft.on(new Event.Tick()).effects().get(0);
+        var raft = new Raft(new RaftConfigBuilder(1).build(), recovered, new Random(1));
+        var commit = (Effect.Commit) raft.on(new Event.Tick()).get(0);
         assertEquals(
                 List.of(2L, 3L), commit.entries().stream().map(Entry::index).toList());
-        assertEquals(Step.NOTHING, raft.on(new Event.Tick()));
+        assertEquals(List.of(), raft.on(new Event.Tick()));
     }
 
     // Spec FM-23: after a crash the saved commit index may be lower than what was applied.
@@ -315,7 +315,7 @@ class ReplicationTest {
                 SingleNodeFixture.entries(1, 1, 1),
                 SingleNodeFixture.THREE,
                 2);
-        assertEquals(2, new Raft(RaftConfig.of(1), recovered, new Random(1)).commitIndex());
+        assertEquals(2, new Raft(new RaftConfigBuilder(1).build(), recovered, new Random(1)).commitIndex());
     }
 
     // ---- flow control

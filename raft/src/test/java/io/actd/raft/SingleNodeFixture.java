@@ -31,13 +31,13 @@ final class SingleNodeFixture {
     }
 
     static SingleNodeFixture of(
-            Membership membership, HardState state, UnaryOperator<RaftConfig.Builder> tuning, long... logTerms) {
+            Membership membership, HardState state, UnaryOperator<RaftConfigBuilder> tuning, long... logTerms) {
         var recovered = new RecoveredState(state, SnapshotMetadata.NONE, entries(1, logTerms), membership, 0);
         return new SingleNodeFixture(
-                new Raft(tuning.apply(RaftConfig.builder(1)).build(), recovered, new Random(1)));
+                new Raft(tuning.apply(new RaftConfigBuilder(1)).build(), recovered, new Random(1)));
     }
 
-    static RaftConfig.Builder noPreVote(RaftConfig.Builder config) {
+    static RaftConfigBuilder noPreVote(RaftConfigBuilder config) {
         return config.preVote(false);
     }
 
@@ -46,7 +46,7 @@ final class SingleNodeFixture {
         return leader(UnaryOperator.identity());
     }
 
-    static SingleNodeFixture leader(UnaryOperator<RaftConfig.Builder> tuning) {
+    static SingleNodeFixture leader(UnaryOperator<RaftConfigBuilder> tuning) {
         SingleNodeFixture node = of(THREE, HardState.ZERO, tuning);
         node.elect();
         node.receive(node.ack(2, 1));
@@ -71,7 +71,7 @@ final class SingleNodeFixture {
     // ---- events
 
     SingleNodeFixture on(Event event) {
-        for (Effect effect : raft.on(event).effects()) {
+        for (Effect effect : raft.on(event)) {
             effects.add(effect);
             if (effect instanceof Effect.Send send) {
                 sent.add(send.message());
@@ -137,8 +137,8 @@ final class SingleNodeFixture {
     /** Wins an election with the votes of member 2. */
     SingleNodeFixture elect() {
         on(new Event.Campaign());
-        receive(new Message.RequestVoteResponse(2, 1, raft.currentTerm() + 1, true, true));
-        receive(new Message.RequestVoteResponse(2, 1, raft.currentTerm(), false, true));
+        receive(new Message.RequestVoteResponse(2, 1, raft.currentTerm() + 1, true, true, EntryId.ZERO));
+        receive(new Message.RequestVoteResponse(2, 1, raft.currentTerm(), false, true, EntryId.ZERO));
         return this;
     }
 
@@ -162,11 +162,11 @@ final class SingleNodeFixture {
     }
 
     static Message.RequestVote requestVote(long from, long term, EntryId last) {
-        return new Message.RequestVote(from, 1, term, last, false, false);
+        return new Message.RequestVote(from, 1, term, last, false, false, EntryId.ZERO);
     }
 
     static Message.RequestVote preVote(long from, long term, EntryId last) {
-        return new Message.RequestVote(from, 1, term, last, true, false);
+        return new Message.RequestVote(from, 1, term, last, true, false, EntryId.ZERO);
     }
 
     // ---- recorded output

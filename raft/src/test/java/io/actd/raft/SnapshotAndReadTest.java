@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class SnapshotAndReadTest {
     private static final long ALL = Long.MAX_VALUE;
 
-    private static final SnapshotMetadata SNAPSHOT = new SnapshotMetadata(5, 2, SingleNodeFixture.THREE.withLearner(4));
+    private static final SnapshotMetadata SNAPSHOT =
+            new SnapshotMetadata(5, 2, Memberships.withLearner(SingleNodeFixture.THREE, 4));
 
     private static SingleNodeFixture leaderWithCompactedLog() {
         var node = SingleNodeFixture.leader().purge().propose("a", "b");
@@ -282,7 +283,8 @@ class SnapshotAndReadTest {
     @Test
     void learnerRead_isServedAfterMajorityConfirms() {
         var node = SingleNodeFixture.leader().change("learner 4");
-        node.receive(node.ack(2, 2)).on(new Event.MembershipApplied(2, SingleNodeFixture.THREE.withLearner(4)));
+        node.receive(node.ack(2, 2))
+                .on(new Event.MembershipApplied(2, Memberships.withLearner(SingleNodeFixture.THREE, 4)));
         node.receive(new Message.ReadIndexRequest(4, 1, 1, 99));
         assertTrue(node.sent(Message.ReadIndexResponse.class).isEmpty());
         node.receive(new HeartbeatResponse(2, 1, 1, 1));
@@ -293,7 +295,8 @@ class SnapshotAndReadTest {
     @Test
     void followerReadInGroupOfFour_isServedAfterMajorityConfirms() {
         var node = SingleNodeFixture.leader().change("voter 4");
-        node.receive(node.ack(2, 2)).on(new Event.MembershipApplied(2, SingleNodeFixture.THREE.withVoter(4)));
+        node.receive(node.ack(2, 2))
+                .on(new Event.MembershipApplied(2, Memberships.withVoter(SingleNodeFixture.THREE, 4)));
         node.receive(new Message.ReadIndexRequest(4, 1, 1, 99)).receive(new HeartbeatResponse(2, 1, 1, 1));
         assertTrue(node.sent(Message.ReadIndexResponse.class).isEmpty());
         node.receive(new HeartbeatResponse(3, 1, 1, 1));
@@ -314,7 +317,8 @@ class SnapshotAndReadTest {
     @Test
     void learnerConfirms_doesNotCount() {
         var node = SingleNodeFixture.leader().change("learner 4");
-        node.receive(node.ack(2, 2)).on(new Event.MembershipApplied(2, SingleNodeFixture.THREE.withLearner(4)));
+        node.receive(node.ack(2, 2))
+                .on(new Event.MembershipApplied(2, Memberships.withLearner(SingleNodeFixture.THREE, 4)));
         node.on(new Event.ReadIndex(7)).receive(new HeartbeatResponse(4, 1, 1, 1));
         assertTrue(node.seen(Effect.ReadReady.class).isEmpty());
     }

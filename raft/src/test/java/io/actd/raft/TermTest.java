@@ -54,9 +54,9 @@ class TermTest {
 
     private static List<Message> otherMessages(long term) {
         return List.of(
-                new RequestVote(2, 1, term, id(3, 9), false, true),
-                new RequestVoteResponse(2, 1, term, false, false),
-                new RequestVoteResponse(2, 1, term, true, false),
+                new RequestVote(2, 1, term, id(3, 9), false, true, EntryId.ZERO),
+                new RequestVoteResponse(2, 1, term, false, false, EntryId.ZERO),
+                new RequestVoteResponse(2, 1, term, true, false, EntryId.ZERO),
                 new AppendEntriesResponse(2, 1, term, 0, true, EntryId.ZERO),
                 new HeartbeatResponse(2, 1, term, 0),
                 new Message.ForwardedProposal(2, 1, term, Entry.Type.NORMAL, List.of(TestStateMachine.payload("a"))),
@@ -100,8 +100,9 @@ class TermTest {
     @EnumSource
     void staleVoteRequest_isDeniedAndChangesNothing(RoleName role) {
         for (boolean preVote : List.of(true, false)) {
-            var node = assertUnchanged(role, new RequestVote(2, 1, 4, id(3, 9), preVote, !preVote));
-            assertEquals(List.of(new RequestVoteResponse(1, 2, 5, preVote, false)), node.sent(Message.class));
+            var node = assertUnchanged(role, new RequestVote(2, 1, 4, id(3, 9), preVote, !preVote, EntryId.ZERO));
+            assertEquals(
+                    List.of(new RequestVoteResponse(1, 2, 5, preVote, false, EntryId.ZERO)), node.sent(Message.class));
         }
     }
 
@@ -109,8 +110,9 @@ class TermTest {
     @ParameterizedTest
     @EnumSource
     void anythingElseStale_isIgnored(RoleName role) {
-        var votes =
-                List.of(new RequestVoteResponse(2, 1, 4, false, true), new RequestVoteResponse(2, 1, 4, true, true));
+        var votes = List.of(
+                new RequestVoteResponse(2, 1, 4, false, true, EntryId.ZERO),
+                new RequestVoteResponse(2, 1, 4, true, true, EntryId.ZERO));
         for (Message vote : votes) {
             assertTrue(assertUnchanged(role, vote).seen(Effect.class).isEmpty(), vote.toString());
         }
@@ -156,7 +158,7 @@ class TermTest {
     @Test
     void newTermOrElection_clearsKnownLeader() {
         var node = SingleNodeFixture.inTerm(1);
-        node.receive(node.heartbeat(0)).receive(new RequestVote(3, 1, 2, EntryId.ZERO, false, true));
+        node.receive(node.heartbeat(0)).receive(new RequestVote(3, 1, 2, EntryId.ZERO, false, true, EntryId.ZERO));
         assertEquals(0, node.raft.leader());
         node.receive(node.heartbeat(0));
         assertEquals(2, node.raft.leader());

@@ -26,12 +26,12 @@ final class TestGroup implements TestNode.Environment {
     private final Set<List<Long>> cut = new HashSet<>();
     private final Set<Long> slowDisks = new HashSet<>();
     private final List<Effect> effects = new ArrayList<>();
-    private final UnaryOperator<RaftConfig.Builder> tuning;
+    private final UnaryOperator<RaftConfigBuilder> tuning;
     private Predicate<Message> lost = message -> false;
     private Consumer<String> trace = line -> {};
     private boolean sendSnapshots = true;
 
-    private TestGroup(UnaryOperator<RaftConfig.Builder> tuning) {
+    private TestGroup(UnaryOperator<RaftConfigBuilder> tuning) {
         this.tuning = tuning;
     }
 
@@ -39,7 +39,7 @@ final class TestGroup implements TestNode.Environment {
         return tuned(UnaryOperator.identity(), voters);
     }
 
-    static TestGroup tuned(UnaryOperator<RaftConfig.Builder> tuning, long... voters) {
+    static TestGroup tuned(UnaryOperator<RaftConfigBuilder> tuning, long... voters) {
         var group = new TestGroup(tuning);
         var membership = Membership.of(Set.copyOf(Arrays.stream(voters).boxed().toList()), Set.of());
         for (long id : voters) {
@@ -49,7 +49,7 @@ final class TestGroup implements TestNode.Environment {
     }
 
     TestNode add(long id, Membership membership, TestDisk disk) {
-        var node = new TestNode(tuning.apply(RaftConfig.builder(id)).build(), disk, membership, id, this);
+        var node = new TestNode(tuning.apply(new RaftConfigBuilder(id)).build(), disk, membership, id, this);
         nodes.put(id, node);
         return node;
     }

@@ -81,7 +81,7 @@ final class TestNode {
     }
 
     void on(Event event) {
-        for (Effect effect : raft.on(event).effects()) {
+        for (Effect effect : raft.on(event)) {
             switch (effect) {
                 case Effect.Persist persist -> writes.addLast(persist);
                 case Effect.InstallSnapshot install -> writes.addLast(install);

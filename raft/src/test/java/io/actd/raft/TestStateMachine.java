@@ -71,9 +71,9 @@ final class TestStateMachine {
         long id = Long.parseLong(commands[1]);
         Membership changed =
                 switch (commands[0]) {
-                    case "voter" -> membership.withVoter(id);
-                    case "learner" -> membership.withLearner(id);
-                    case "remove", "retire" -> membership.without(id);
+                    case "voter" -> Memberships.withVoter(membership, id);
+                    case "learner" -> Memberships.withLearner(membership, id);
+                    case "remove", "retire" -> Memberships.without(membership, id);
                     default -> throw new AssertionError(change);
                 };
         if (changed.voters().isEmpty() || isRetired(id)) {

@@ -92,9 +92,12 @@ class TimeoutTest {
         var node = candidate(SingleNodeFixture.THREE);
         node.clearRecorded();
         node.tick(MAX_TIMEOUT_TICKS);
-        assertTrue(node.sent(RequestVote.class).contains(new RequestVote(1, 3, 2, EntryId.ZERO, false, false)));
+        assertTrue(node.sent(RequestVote.class)
+                .contains(new RequestVote(1, 3, 2, EntryId.ZERO, false, false, EntryId.ZERO)));
         var withPreVote = SingleNodeFixture.inTerm(4).on(new Event.Campaign());
-        withPreVote.receive(new RequestVoteResponse(2, 1, 5, true, true)).tick(MAX_TIMEOUT_TICKS);
+        withPreVote
+                .receive(new RequestVoteResponse(2, 1, 5, true, true, EntryId.ZERO))
+                .tick(MAX_TIMEOUT_TICKS);
         assertEquals(RoleName.PRE_CANDIDATE, withPreVote.raft.role());
         assertEquals(5, withPreVote.raft.currentTerm());
     }
@@ -105,10 +108,10 @@ class TimeoutTest {
     void fiveVoters_electionNeedsThreeDistinctVoters() {
         var node = candidate(Membership.of(Set.of(1L, 2L, 3L, 4L, 5L), Set.of(6L)));
         for (long voter : List.of(2L, 2L, 6L)) {
-            node.receive(new RequestVoteResponse(voter, 1, 1, false, true));
+            node.receive(new RequestVoteResponse(voter, 1, 1, false, true, EntryId.ZERO));
         }
         assertEquals(RoleName.CANDIDATE, node.raft.role());
-        node.receive(new RequestVoteResponse(5, 1, 1, false, true));
+        node.receive(new RequestVoteResponse(5, 1, 1, false, true, EntryId.ZERO));
         assertEquals(RoleName.LEADER, node.raft.role());
     }
 
@@ -116,8 +119,8 @@ class TimeoutTest {
     @Test
     void votesDeniedByMajority_becomesFollower() {
         var node = candidate(SingleNodeFixture.THREE);
-        node.receive(new RequestVoteResponse(2, 1, 1, false, false))
-                .receive(new RequestVoteResponse(3, 1, 1, false, false));
+        node.receive(new RequestVoteResponse(2, 1, 1, false, false, EntryId.ZERO))
+                .receive(new RequestVoteResponse(3, 1, 1, false, false, EntryId.ZERO));
         assertEquals(RoleName.FOLLOWER, node.raft.role());
         assertEquals(1, node.raft.currentTerm());
     }
@@ -168,9 +171,10 @@ class TimeoutTest {
     // §5.6: a heartbeat has to come before the election timeout.
     @Test
     void electionTimeoutNotAboveHeartbeat_isRejected() {
-        assertThrows(
-                IllegalArgumentException.class,
-                () -> RaftConfig.builder(1).electionTicks(3).heartbeatTicks(3).build());
+        assertThrows(IllegalArgumentException.class, () -> new RaftConfigBuilder(1)
+                .electionTicks(3)
+                .heartbeatTicks(3)
+                .build());
     }
 
     // §5.1: a member that was down may miss whole terms.

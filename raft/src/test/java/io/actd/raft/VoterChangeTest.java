@@ -23,7 +23,8 @@ class VoterChangeTest {
 
     /** A learner in term 1 whose log has its uncommitted promotion and one more entry. */
     private static SingleNodeFixture unawareLearner() {
-        var node = SingleNodeFixture.of(THREE.withLearner(1), new HardState(1, 0, 0), UnaryOperator.identity());
+        var node = SingleNodeFixture.of(
+                Memberships.withLearner(THREE, 1), new HardState(1, 0, 0), UnaryOperator.identity());
         node.receive(new Message.AppendEntries(2, 1, 1, EntryId.ZERO, List.of(change(1, "voter 1")), 0));
         return node.receive(node.append(id(1, 1), 0, 1)).tick(20);
     }
@@ -31,7 +32,7 @@ class VoterChangeTest {
     @Test
     void leaderDemoted_appendsNothingAndRejectsNoCommand() {
         var node = SingleNodeFixture.leader().change("learner 1");
-        node.receive(node.ack(2, 2)).on(new Event.MembershipApplied(2, THREE.withLearner(1)));
+        node.receive(node.ack(2, 2)).on(new Event.MembershipApplied(2, Memberships.withLearner(THREE, 1)));
         assertEquals(List.of(), node.propose("a").seen(Effect.ProposalDropped.class));
         assertEquals(2, node.change("voter 1").raft.lastEntry().index());
     }
@@ -91,7 +92,7 @@ class VoterChangeTest {
                 TestDisk.holding(new HardState(1, 0, 0), List.of(change(1, "learner 3"), change(2, "voter 4"))));
         group.elect(3);
         assertEquals(1, group.raft(3).currentTerm());
-        assertEquals(THREE.withLearner(3), group.raft(3).membership());
+        assertEquals(Memberships.withLearner(THREE, 3), group.raft(3).membership());
     }
 
     @Test

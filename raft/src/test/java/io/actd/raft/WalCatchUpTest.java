@@ -73,7 +73,7 @@ class WalCatchUpTest {
         assertEquals(2 * ENTRY_BYTES, node.raft.logBytes());
     }
 
-    private static UnaryOperator<RaftConfig.Builder> maxLogBytes(long bytes) {
+    private static UnaryOperator<RaftConfigBuilder> maxLogBytes(long bytes) {
         return config -> config.maxLogBytes(bytes);
     }
 

@@ -151,10 +151,4 @@ public final class CommandPayload implements Payload {
     public long heldBytes() {
         return 2L * bytes.length + OBJECTS_BYTES;
     }
-
-    /** Returns the decoded request, and parses it again if it is not cached. */
-    public InternalRaftRequest request() {
-        var present = request;
-        return present == null ? parse(this) : present;
-    }
 }

@@ -8,6 +8,7 @@ import static io.actd.statemachine.TestRequests.txn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.PutOptions;
 import io.actd.statemachine.kv.DeleteRange;
 import io.actd.statemachine.kv.Put;
 import io.actd.statemachine.kv.Txn;
@@ -36,8 +37,12 @@ class CommandCostTest {
         var first = put("k", "v".repeat(100_000));
         machine.put(first);
         var again = put("k", "").setIgnoreValue(true);
-        assertEquals(cost(new Put(first.build())), cost(new Put(again.build())));
-        assertEquals(cost(new Put(first.build())), cost(new Txn(txn(op(again)).build())));
+        assertEquals(
+                cost(new Put(first.build(), PutOptions.getDefaultInstance())),
+                cost(new Put(again.build(), PutOptions.getDefaultInstance())));
+        assertEquals(
+                cost(new Put(first.build(), PutOptions.getDefaultInstance())),
+                cost(new Txn(txn(op(again)).build())));
     }
 
     @Test

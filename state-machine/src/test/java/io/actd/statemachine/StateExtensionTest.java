@@ -19,6 +19,7 @@ import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.membership.ClusterVersionSetRequest;
 import io.actd.raft.Effect;
@@ -133,7 +134,8 @@ class StateExtensionTest {
     @Test
     void effectWithUndeclaredPutOrLease_violatesAnInvariant() {
         var grant = LeaseGrantRequest.newBuilder().setID(1).setTTL(60).build();
-        for (var hidden : List.of(new Put(put("k", "v").build()), new LeaseGrant(grant))) {
+        for (var hidden :
+                List.of(new Put(put("k", "v").build(), PutOptions.getDefaultInstance()), new LeaseGrant(grant))) {
             try (var machine = new StateMachineFixture(new Undeclared(hidden))) {
                 var entry = command().setQuotaSet(QuotaSetRequest.getDefaultInstance());
                 assertFails(Throwable.class, "effect-declares-its-writes", () -> machine.apply(entry));

@@ -16,6 +16,7 @@ import com.google.protobuf.Message;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
@@ -188,7 +189,7 @@ class ValidationTest {
         return Operations.validate(
                 switch (request) {
                     case RangeRequest range -> new Range(range);
-                    case PutRequest put -> new Put(put);
+                    case PutRequest put -> new Put(put, PutOptions.getDefaultInstance());
                     case DeleteRangeRequest delete -> new DeleteRange(delete);
                     default -> new AlarmChange((AlarmRequest) request);
                 },

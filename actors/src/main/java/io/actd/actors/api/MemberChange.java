@@ -14,7 +14,17 @@ public sealed interface MemberChange {
      * Encodes this change as the data of a conf change entry, whose result completes request {@code requestId} (spec
      * FM-19).
      */
-    byte[] toEntryData(long requestId);
+    default byte[] toEntryData(long requestId) {
+        return switch (this) {
+            case Add(var member, int maxLearners) -> ConfChanges.add(requestId, member, maxLearners);
+            case Replace(long memberId, var replacement) -> ConfChanges.replace(requestId, memberId, replacement);
+            case Bind(long memberId, long disk) -> ConfChanges.bind(requestId, memberId, disk);
+            case Promote(long memberId) -> ConfChanges.promote(requestId, memberId);
+            case Update(long memberId, var peerUrls) -> ConfChanges.update(requestId, memberId, peerUrls);
+            case Remove(long memberId) -> ConfChanges.remove(requestId, memberId);
+            case Automatic automatic -> ConfChanges.automatic(requestId, automatic.change());
+        };
+    }
 
     /**
      * Adds a voter, or a learner if {@code member} is one.
@@ -33,11 +43,6 @@ public sealed interface MemberChange {
         public long memberId() {
             return member.getID();
         }
-
-        @Override
-        public byte[] toEntryData(long requestId) {
-            return ConfChanges.add(requestId, member, maxLearners);
-        }
     }
 
     /**
@@ -46,12 +51,7 @@ public sealed interface MemberChange {
      *
      * @param replacement the new member, with the name and peer URLs of the lost one; its id is the id of its disk
      */
-    record Replace(long memberId, Member replacement) implements MemberChange {
-        @Override
-        public byte[] toEntryData(long requestId) {
-            return ConfChanges.replace(requestId, memberId, replacement);
-        }
-    }
+    record Replace(long memberId, Member replacement) implements MemberChange {}
 
     /**
      * Binds a newly added member to its first disk, after which it participates (ADR 8). Rejected if it already has a
@@ -59,40 +59,20 @@ public sealed interface MemberChange {
      *
      * @param disk id of that disk
      */
-    record Bind(long memberId, long disk) implements MemberChange {
-        @Override
-        public byte[] toEntryData(long requestId) {
-            return ConfChanges.bind(requestId, memberId, disk);
-        }
-    }
+    record Bind(long memberId, long disk) implements MemberChange {}
 
     /** Promotes a learner to voter if the leader considers it caught up (spec M-10). */
-    record Promote(long memberId) implements MemberChange {
-        @Override
-        public byte[] toEntryData(long requestId) {
-            return ConfChanges.promote(requestId, memberId);
-        }
-    }
+    record Promote(long memberId) implements MemberChange {}
 
     /** Changes the peer URLs of a member (spec M-9). */
     record Update(long memberId, List<String> peerUrls) implements MemberChange {
         public Update {
             peerUrls = List.copyOf(peerUrls);
         }
-
-        @Override
-        public byte[] toEntryData(long requestId) {
-            return ConfChanges.update(requestId, memberId, peerUrls);
-        }
     }
 
     /** Removes a member permanently (spec M-8, H-7). */
-    record Remove(long memberId) implements MemberChange {
-        @Override
-        public byte[] toEntryData(long requestId) {
-            return ConfChanges.remove(requestId, memberId);
-        }
-    }
+    record Remove(long memberId) implements MemberChange {}
 
     /**
      * A change that an extension has decided on.
@@ -103,11 +83,6 @@ public sealed interface MemberChange {
         @Override
         public long memberId() {
             return change.member().getID();
-        }
-
-        @Override
-        public byte[] toEntryData(long requestId) {
-            return ConfChanges.automatic(requestId, change);
         }
     }
 }

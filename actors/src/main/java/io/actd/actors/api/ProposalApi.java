@@ -1,5 +1,7 @@
 package io.actd.actors.api;
 
+import io.actd.protocol.api.AlarmRequest;
+import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.statemachine.CommandPayload;
 
@@ -12,6 +14,15 @@ public interface ProposalApi {
     default CommandPayload internalCommand(InternalRaftRequest.Builder request) {
         request.setHeader(CommandPayload.internalHeader(nextRequestId()));
         return CommandPayload.of(request.build());
+    }
+
+    /** Returns an {@link #internalCommand} that raises, clears or reads an alarm. */
+    default CommandPayload alarmCommand(AlarmRequest.AlarmAction action, long memberId, AlarmType type) {
+        var alarm = AlarmRequest.newBuilder()
+                .setAction(action)
+                .setMemberID(memberId)
+                .setAlarm(type);
+        return internalCommand(InternalRaftRequest.newBuilder().setAlarm(alarm));
     }
 
     /**

@@ -137,7 +137,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         this.unflushed = memory.of(LogMemory.UNFLUSHED);
         this.membership = state.membership();
         this.term = state.appliedTerm();
-        this.flusher = dependencies.actors().flusher();
+        this.flusher = dependencies.flusher();
         this.flushed = context.messageAdapter(StoreFlusher.Flushed.class, done -> new StoreFlushed(done.snapshot()));
         context.watchWith(flusher, FlusherTerminated.INSTANCE);
         timers.startTimerWithFixedDelay(FlushTick.INSTANCE, FLUSH_INTERVAL);
@@ -226,8 +226,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             if (entry.type() == Entry.Type.CONF_CHANGE) changed = state.membership();
         }
         if (changed != null) membership = changed;
-        if (!events.isEmpty()) dependencies.actors().watchHub().tell(new WatchHub.Published(events));
-        if (!leaseChanges.isEmpty()) dependencies.actors().lessor().tell(new Lessor.Changed(leaseChanges));
+        if (!events.isEmpty()) dependencies.watchHub().tell(new WatchHub.Published(events));
+        if (!leaseChanges.isEmpty()) dependencies.lessor().tell(new Lessor.Changed(leaseChanges));
         owner.tell(new AppliedTo(state.appliedIndex(), changed));
         completions.forEach(Runnable::run);
         if (state.appliedTerm() > term) {
@@ -300,10 +300,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         pending.disableRetriesUpTo(term);
         // The flusher first finishes any flush in progress, which still writes to the replaced store.
         flusher.tell(new StoreFlusher.Replaced(replaced, snapshot.name()));
-        dependencies
-                .actors()
-                .watchHub()
-                .tell(new WatchHub.Restored(state.store().revision()));
+        dependencies.watchHub().tell(new WatchHub.Restored(state.store().revision()));
         owner.tell(new AppliedTo(state.appliedIndex(), membership));
         releaseReads();
         getContext()

@@ -19,13 +19,9 @@ public record ApplierDependencies(
         StateMachine state,
         PendingResponses pending,
         ReadExecutor readExecutor,
-        Actors actors,
+        ActorRef<WatchHub.Command> watchHub,
+        ActorRef<Lessor.Command> lessor,
+        ActorRef<StoreFlusher.Command> flusher,
         Environment environment,
         MemberMetrics metrics,
-        MemberListener listener) {
-    /** The actors that receive the results of applying: watch events, lease changes and flush batches. */
-    public record Actors(
-            ActorRef<WatchHub.Command> watchHub,
-            ActorRef<Lessor.Command> lessor,
-            ActorRef<StoreFlusher.Command> flusher) {}
-}
+        MemberListener listener) {}

@@ -54,18 +54,10 @@ public final class PendingResponses {
     }
 
     /**
-     * Registers a request whose command is never proposed again. Returns false if the request or memory limit is
-     * reached.
+     * Registers a request. Returns false if the request or memory limit is reached.
      *
      * @param heldBytes memory that the command occupies until it is applied
-     */
-    public boolean add(long requestId, ResponseCallback callback, long nowNanos, long heldBytes) {
-        return add(requestId, callback, nowNanos, heldBytes, null);
-    }
-
-    /**
-     * Like {@link #add(long, ResponseCallback, long, long)}, but a non-null {@code command} may be proposed again to
-     * any leader.
+     * @param command null unless it may be proposed again to any leader
      */
     public boolean add(
             long requestId,

@@ -3,7 +3,9 @@ package io.actd.actors.corruption;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.peer.PeerMessage.HashRequest;
 import io.actd.actors.peer.PeerMessage.HashResponse;
+import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.environment.Clock;
+import io.actd.persistence.mvcc.IncrementalHash;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,31 +13,41 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Serves requests for this member's store hash, from a compaction's recorded hash or with a {@link StoreHasher}.
+ * Serves requests for this member's store hash, from a compaction's recorded hash or by hashing the store in small steps.
  * Confined to the {@link CorruptionChecker}.
  */
 final class HashResponder {
     /** How long a hash request may stay pending; hashing the largest store takes less. */
     static final long TIMEOUT_NANOS = Duration.ofMinutes(10).toNanos();
 
+    /** Hashing a store takes about this many steps, subject to the step size limits below. */
+    private static final long STEPS = 4000;
+
+    private static final long MIN_STEP_BYTES = 256 << 10;
+    private static final long MAX_STEP_BYTES = 4 << 20;
+
+    private record Run(HashRequest request, IncrementalHash hash) {}
+
     private record Pending(HashRequest request, long receivedNanos) {}
 
     private final ReadApi member;
     private final Clock clock;
     private final Consumer<HashResponse> send;
-    private final StoreHasher hasher;
 
     /** The latest request of each member, including this one, by member ID. */
     private final Map<Long, Pending> requests = new HashMap<>();
+
+    /** One hash is computed at a time. */
+    private @Nullable Run run;
 
     /** @param send delivers a response; it may call back into this object */
     HashResponder(ReadApi member, Clock clock, Consumer<HashResponse> send) {
         this.member = member;
         this.clock = clock;
         this.send = send;
-        this.hasher = new StoreHasher(member.state());
     }
 
     void add(HashRequest request) {
@@ -57,7 +69,7 @@ final class HashResponder {
 
     /** Returns whether {@link #step} has work to do. */
     boolean isHashing() {
-        return hasher.isRunning();
+        return run != null;
     }
 
     /** Responds to the requests that need no hashing or have timed out, and starts hashing for one of the others. */
@@ -65,14 +77,17 @@ final class HashResponder {
         for (var pending : List.copyOf(requests.values())) {
             var request = pending.request();
             boolean timedOut = clock.nanoTime() - pending.receivedNanos() > TIMEOUT_NANOS;
-            switch (hasher.lookUp(request)) {
-                case StoreHasher.Known(int hash) -> respond(request, OptionalInt.of(hash));
-                case StoreHasher.Unknown.COMPACTED -> respond(request, OptionalInt.empty());
-                case StoreHasher.Unknown.PENDING -> {
-                    if (timedOut || member.serviceError() != null) respond(request, OptionalInt.empty());
-                    else hasher.start(request);
-                }
-            }
+            var store = member.state().store();
+            var recorded = store.compactionHash(request.revision())
+                    .filter(hash -> hash.compactRevision() == request.compactedRevision());
+            // A compaction to exactly the requested revision records the hash when it finishes.
+            long compacted = store.compactedRevision();
+            boolean lost = compacted > request.compactedRevision() && compacted != request.revision();
+            if (recorded.isPresent())
+                respond(request, OptionalInt.of(recorded.get().hash()));
+            else if (lost || timedOut || member.serviceError() != null) respond(request, OptionalInt.empty());
+            else if (run == null && compacted == request.compactedRevision() && store.revision() >= request.revision())
+                run = new Run(request, store.incrementalHash(request.revision(), compacted));
         }
     }
 
@@ -82,10 +97,22 @@ final class HashResponder {
      * @throws UncheckedIOException if the store cannot be read
      */
     void step() {
-        var result = hasher.step();
-        if (result == null) return;
+        var current = run;
+        if (current == null) return;
+        run = null; // unless there is more to read
+        try {
+            long bytes =
+                    Math.clamp(member.state().maintenance().dbSizeInUseBytes() / STEPS, MIN_STEP_BYTES, MAX_STEP_BYTES);
+            if (current.hash().step(bytes)) run = current;
+        } catch (BackendClosedException e) {
+            return; // the store was replaced
+        }
+        var hash = current.hash().value();
+        if (hash.isEmpty()) return;
         for (var pending : List.copyOf(requests.values())) {
-            if (result.satisfies(pending.request())) respond(pending.request(), OptionalInt.of(result.hash()));
+            var request = pending.request();
+            if (request.revision() == current.request().revision()
+                    && request.compactedRevision() == current.request().compactedRevision()) respond(request, hash);
         }
     }
 

@@ -6,10 +6,8 @@ import io.actd.actors.peer.PeerMessage.SnapshotRequest;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.AlarmMember;
-import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;
 import io.actd.protocol.api.AlarmType;
-import io.actd.protocol.api.InternalRaftRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
@@ -87,17 +85,14 @@ final class StoreRepairer {
                             member.transferLeadership(transferee, TransferReason.CORRUPT_STORE, outcome -> {}));
         } else if (status.hasLeader()) {
             if (noOpProposed) dependencies.peers().send(new SnapshotRequest(member.memberId(), status.leader()));
-            propose(AlarmRequest.newBuilder().setAction(AlarmAction.GET));
+            propose(AlarmAction.GET, 0, AlarmType.NONE);
             noOpProposed = true;
         }
     }
 
     /** Raises CORRUPT for that member, or for none if the ID is 0. */
     void raiseAlarm(long memberId) {
-        propose(AlarmRequest.newBuilder()
-                .setAction(AlarmAction.ACTIVATE)
-                .setMemberID(memberId)
-                .setAlarm(AlarmType.CORRUPT));
+        propose(AlarmAction.ACTIVATE, memberId, AlarmType.CORRUPT);
     }
 
     /** Returns the CORRUPT alarms that name a replica or a removed member, if the cluster has replicas. */
@@ -111,14 +106,11 @@ final class StoreRepairer {
 
     void clearAlarm(AlarmMember alarm) {
         LOG.info("the voters have the same data; clearing alarm CORRUPT of {}", MemberIds.hex(alarm.getMemberID()));
-        propose(AlarmRequest.newBuilder()
-                .setAction(AlarmAction.DEACTIVATE)
-                .setMemberID(alarm.getMemberID())
-                .setAlarm(alarm.getAlarm()));
+        propose(AlarmAction.DEACTIVATE, alarm.getMemberID(), alarm.getAlarm());
     }
 
     /** Ignores the outcome: a lost proposal is repeated by the next comparison or the next poll. */
-    private void propose(AlarmRequest.Builder alarm) {
-        member.propose(member.internalCommand(InternalRaftRequest.newBuilder().setAlarm(alarm)), outcome -> {});
+    private void propose(AlarmAction action, long memberId, AlarmType type) {
+        member.propose(member.alarmCommand(action, memberId, type), outcome -> {});
     }
 }

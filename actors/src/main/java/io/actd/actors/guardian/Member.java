@@ -1,8 +1,6 @@
 package io.actd.actors.guardian;
 
-import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
-import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
@@ -36,14 +34,9 @@ import org.jspecify.annotations.Nullable;
  * restarted instead ({@link io.actd.actors.supervision.Supervision}).
  */
 public final class Member {
-    /** Maximum number of proposals waiting to be applied; further commands are rejected (see also spec OP-90). */
-    private static final int MAX_PENDING_RESPONSES = 65_536;
 
     /** Ticks for which a removed member keeps running, so that its peers can still learn what it has committed. */
     private static final int REMOVAL_GRACE_TICKS = 10;
-
-    /** A peer counts as disconnected after this many election timeouts without a message. */
-    private static final int DISCONNECT_ELECTION_TIMEOUTS = 2;
 
     /** Messages to the guardian. */
     public sealed interface Command {}
@@ -100,7 +93,6 @@ public final class Member {
     private final MemberDependencies dependencies;
     private final Consumer<MemberApi> onOpened;
     private final CompletableFuture<MemberApi> ready;
-    private final PendingResponses pending;
     private final Executor blocking;
     private final MemberFacade facade;
 
@@ -141,11 +133,7 @@ public final class Member {
         this.ready = ready;
         var dispatchers = context.getSystem().dispatchers();
         this.blocking = dispatchers.lookup(StoreFlusher.dispatcher());
-        var environment = dependencies.environment();
-        this.pending = new PendingResponses(MAX_PENDING_RESPONSES, environment.memory());
-        var connections = new PeerConnections(
-                environment.clock(), config.electionTimeout().multipliedBy(DISCONNECT_ELECTION_TIMEOUTS));
-        this.facade = new MemberFacade(config, dependencies, pending, dispatchers, connections);
+        this.facade = new MemberFacade(config, dependencies, dispatchers);
     }
 
     // ---- starting
@@ -181,7 +169,7 @@ public final class Member {
         WalExtension.get(context.getSystem()).register(files.wal());
         facade.open(files.state(), files.disk());
         var self = context.getSelf();
-        var actors = new MemberActors(context, config, dependencies, files, facade, pending);
+        var actors = new MemberActors(context, config, dependencies, files, facade);
         onOpened.accept(facade);
         earlyStops.forEach(self::tell);
         return running(

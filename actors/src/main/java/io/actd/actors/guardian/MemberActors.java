@@ -4,7 +4,6 @@ import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.ApplierDependencies;
-import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.applier.ReadExecutor;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.corruption.CorruptionChecker;
@@ -27,9 +26,9 @@ import io.actd.actors.peer.Reachability;
 import io.actd.actors.recovery.MemberFiles;
 import io.actd.actors.role.RaftNode;
 import io.actd.actors.role.RaftNodeDependencies;
+import io.actd.actors.snapshot.SnapshotDependencies;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSettings;
-import io.actd.actors.snapshot.SnapshotSource;
 import io.actd.actors.supervision.Supervision;
 import io.actd.actors.wal.WalReader;
 import io.actd.actors.watch.WatchHub;
@@ -53,10 +52,13 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * too.
  */
 final class MemberActors {
-    private static final SnapshotSettings SNAPSHOTS = SnapshotSettings.DEFAULTS;
 
     /** Number of peers that can lag at once before the messages in flight to them exceed the memory budget. All learners count as one. */
     private static final int MAX_LAGGING_PEERS = 4;
+
+    private static final int MAX_INFLIGHT_MESSAGES = 512;
+    private static final long MAX_INFLIGHT_BYTES = 8 << 20;
+    private static final int MAX_MESSAGE_BYTES = 1 << 20;
 
     private final ActorContext<Member.Command> context;
     private final ActorRef<Member.Command> guardian;
@@ -64,7 +66,6 @@ final class MemberActors {
     private final MemberDependencies dependencies;
     private final MemberFiles files;
     private final MemberFacade facade;
-    private final PendingResponses pending;
     private final PeerIdentity identity;
     private final PeerTransport peers;
     private final PeerListUpdater peerList;
@@ -73,7 +74,6 @@ final class MemberActors {
     private final ActorRef<Lessor.Command> lessor;
     private final ActorRef<StoreFlusher.Command> flusher;
     private final ActorRef<SnapshotReceiver.Command> receiver;
-    private final ActorRef<WalReader.Read> walReader;
     private final ActorRef<AttributePublisher.Command> publisher;
     private final ActorRef<CorruptionChecker.Command> corruptionChecker;
 
@@ -83,15 +83,14 @@ final class MemberActors {
             MemberConfig config,
             MemberDependencies dependencies,
             MemberFiles files,
-            MemberFacade facade,
-            PendingResponses pending) {
+            MemberFacade facade) {
         this.context = context;
         this.guardian = context.getSelf();
         this.config = config;
         this.dependencies = dependencies;
         this.files = files;
         this.facade = facade;
-        this.pending = pending;
+
         this.identity =
                 new PeerIdentity(files.disk().incarnation().id(), config.self().getID());
         var environment = dependencies.environment();
@@ -107,17 +106,28 @@ final class MemberActors {
                         WatchHub.create(facade, watchSettings(), metrics), environment.failpoints()),
                 "watch-hub",
                 MemberApi.CLIENT_DISPATCHER);
-        this.lessor = spawnRestarting(
-                Lessor.create(facade, facade, lessorSettings(), environment.clock(), metrics), "lessor");
+        var lessorSettings =
+                LessorSettings.of(config.electionTimeout(), config.leaseCheckpointInterval(), config.requestTimeout());
+        this.lessor =
+                spawnRestarting(Lessor.create(facade, facade, lessorSettings, environment.clock(), metrics), "lessor");
         this.forwarder = spawnRestarting(
                 LeaderForwarder.create(facade, facade::promote, lessor, peers, config, environment.clock()),
                 "forwarder");
         spawnRestarting(AutoCompactor.create(facade, config, environment), "auto-compactor");
         this.flusher = spawnCritical(storeFlusher(), "store-flusher", StoreFlusher.dispatcher());
-        this.receiver = spawnCritical(snapshotReceiver(), "snapshot-receiver", StoreFlusher.dispatcher());
-        this.walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", StoreFlusher.dispatcher());
+        var snapshots = new SnapshotDependencies(
+                identity,
+                peers,
+                files.state(),
+                files.stores(),
+                environment,
+                SnapshotSettings.DEFAULTS,
+                metrics.snapshots());
+        this.receiver =
+                spawnCritical(SnapshotReceiver.create(snapshots), "snapshot-receiver", StoreFlusher.dispatcher());
+        var walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", StoreFlusher.dispatcher());
         var raftNode = spawnCritical(
-                RaftNode.create(raftNodeDependencies()),
+                RaftNode.create(raftNodeDependencies(snapshots, walReader)),
                 "raft-node",
                 DispatcherSelector.fromConfig("actd.raft-dispatcher"));
         var queries = new PeerQueries(
@@ -170,10 +180,6 @@ final class MemberActors {
                 dependencies.environment().memory());
     }
 
-    private LessorSettings lessorSettings() {
-        return LessorSettings.of(config.electionTimeout(), config.leaseCheckpointInterval(), config.requestTimeout());
-    }
-
     private <T> ActorRef<T> spawnRestarting(Behavior<T> behavior, String name) {
         return context.spawn(
                 Supervision.restartOnFailure(
@@ -192,40 +198,24 @@ final class MemberActors {
         return StoreFlusher.create(stores, pacing, dependencies.environment().clock(), dependencies.metrics());
     }
 
-    private Behavior<SnapshotReceiver.Command> snapshotReceiver() {
-        return SnapshotReceiver.create(new SnapshotReceiver.Dependencies(
-                identity,
-                peers,
-                files.state(),
-                files.stores(),
-                dependencies.environment(),
-                SNAPSHOTS,
-                dependencies.metrics().snapshots()));
-    }
-
     private Behavior<CorruptionChecker.Command> corruptionChecker(ActorRef<RaftNode.Command> raftNode) {
         return CorruptionChecker.create(new CorruptionChecker.Dependencies(
                 facade, peers, raftNode, receiver, dependencies.environment().clock(), config.corruptionChecks()));
     }
 
-    private RaftNodeDependencies raftNodeDependencies() {
-        var state = files.state();
+    private RaftNodeDependencies raftNodeDependencies(
+            SnapshotDependencies snapshots, ActorRef<WalReader.Read> walReader) {
 
         var applier = new ApplierDependencies(
-                state,
-                pending,
+                files.state(),
+                facade.pending,
                 new ReadExecutor(context.getSystem().executionContext()),
-                new ApplierDependencies.Actors(watchHub, lessor, flusher),
+                watchHub,
+                lessor,
+                flusher,
                 dependencies.environment(),
                 dependencies.metrics(),
                 facade.listener());
-        var snapshots = new SnapshotSource(
-                state,
-                identity,
-                peers,
-                dependencies.environment().clock(),
-                SNAPSHOTS,
-                dependencies.metrics().snapshots());
         return new RaftNodeDependencies(
                 config,
                 raftConfig(),
@@ -251,21 +241,23 @@ final class MemberActors {
     }
 
     private RaftConfig raftConfig() {
-        var defaults = RaftConfig.of(identity.memberId());
         var memory = dependencies.environment().memory();
         long proposals = memory.of(LogMemory.PROPOSALS).limitBytes();
-        return RaftConfig.builder(identity.memberId())
-                .electionTicks(Math.toIntExact(
-                        config.electionTimeout().toMillis() / config.heartbeat().toMillis()))
-                .preVote(config.preVote())
-                .removedMember(change -> ConfChanges.removedMember(change.bytes()))
-                .maxInflightBytes(Math.min(
-                        defaults.maxInflightBytes(), memory.of(LogMemory.UNSENT).limitBytes() / MAX_LAGGING_PEERS))
-                .maxUncommittedBytes(proposals)
-                .maxLogBytes(memory.of(LogMemory.ENTRIES).limitBytes()
+        return new RaftConfig(
+                identity.memberId(),
+                Math.toIntExact(
+                        config.electionTimeout().toMillis() / config.heartbeat().toMillis()),
+                /* heartbeatTicks= */ 1,
+                config.preVote(),
+                /* checkQuorum= */ true,
+                MAX_INFLIGHT_MESSAGES,
+                Math.min(MAX_INFLIGHT_BYTES, memory.of(LogMemory.UNSENT).limitBytes() / MAX_LAGGING_PEERS),
+                MAX_MESSAGE_BYTES,
+                /* maxUncommittedBytes= */ proposals,
+                memory.of(LogMemory.ENTRIES).limitBytes()
                         + memory.of(LogMemory.UNFLUSHED).limitBytes()
-                        + proposals)
-                .build();
+                        + proposals,
+                change -> ConfChanges.removedMember(change.bytes()));
     }
 
     /** Notifies the peers that this member is stopping. Nothing may be sent afterwards. */

@@ -63,6 +63,12 @@ final class MemberFacade implements MemberApi {
 
     private static final int MAX_WAITING_READS = 65_536;
 
+    /** Maximum number of proposals waiting to be applied; further commands are rejected (see also spec OP-90). */
+    private static final int MAX_PENDING_RESPONSES = 65_536;
+
+    /** A peer counts as disconnected after this many election timeouts without a message. */
+    private static final int DISCONNECT_ELECTION_TIMEOUTS = 2;
+
     /** Approximate memory usage of a pending membership change or leadership transfer. */
     private static final int CONTROL_REQUEST_BYTES = 1024;
 
@@ -84,7 +90,7 @@ final class MemberFacade implements MemberApi {
     private final Clock clock;
     private final MemoryBudgets memory;
     private final RequestIdGenerator requestIds;
-    private final PendingResponses pending;
+    final PendingResponses pending;
     private final Executor blockingExecutor;
 
     private final PeerConnections connections;
@@ -105,24 +111,20 @@ final class MemberFacade implements MemberApi {
     private volatile boolean closed;
     private volatile @Nullable Throwable failure;
 
-    MemberFacade(
-            MemberConfig config,
-            MemberDependencies dependencies,
-            PendingResponses pending,
-            Dispatchers dispatchers,
-            PeerConnections connections) {
+    MemberFacade(MemberConfig config, MemberDependencies dependencies, Dispatchers dispatchers) {
         var environment = dependencies.environment();
         this.memberId = config.self().getID();
         this.clusterId = config.clusterId();
         this.clock = environment.clock();
         this.memory = environment.memory();
-        this.connections = connections;
+        this.connections =
+                new PeerConnections(clock, config.electionTimeout().multipliedBy(DISCONNECT_ELECTION_TIMEOUTS));
         this.metrics = dependencies.metrics();
         this.listener = dependencies.listener();
         this.checks = config.reconfiguration().strict() ? new ReconfigurationChecks(memberId, connections) : null;
         this.maxLearners = config.reconfiguration().maxLearners();
         this.requestIds = new RequestIdGenerator(memberId, environment.clock().epochMillis());
-        this.pending = pending;
+        this.pending = new PendingResponses(MAX_PENDING_RESPONSES, memory);
         this.blockingExecutor = dispatchers.lookup(DispatcherSelector.fromConfig("actd.reads-dispatcher"));
     }
 
@@ -226,23 +228,26 @@ final class MemberFacade implements MemberApi {
             ResponseCallback callback,
             RaftNode.Command proposal,
             @Nullable CommandPayload retryable) {
-        if (closed) {
-            callback.complete(Outcome.failure(EtcdError.STOPPED));
-            return;
-        }
-        if (!state().members().allows(command.feature())) {
-            callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
-            return;
-        }
-        boolean admitted = pending.add(command.requestId(), callback, clock.nanoTime(), command.heldBytes(), retryable);
-        if (admitted) submit(proposal);
-        else callback.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+        if (closed || state().members().allows(command.feature()))
+            submit(command.requestId(), command.heldBytes(), callback, proposal, retryable);
+        else callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
     }
 
-    private void submit(RaftNode.Command command) {
-        actors().raftNode().tell(command);
-        // If the facade was closed concurrently, no actor would complete the request that was just added.
-        if (closed) pending.rejectAll(EtcdError.STOPPED);
+    private void submit(
+            long requestId,
+            long heldBytes,
+            ResponseCallback callback,
+            RaftNode.Command request,
+            @Nullable CommandPayload retryable) {
+        if (closed) {
+            callback.complete(Outcome.failure(EtcdError.STOPPED));
+        } else if (pending.add(requestId, callback, clock.nanoTime(), heldBytes, retryable)) {
+            actors().raftNode().tell(request);
+            // If the facade was closed concurrently, no actor would complete the request that was just added.
+            if (closed) pending.rejectAll(EtcdError.STOPPED);
+        } else {
+            callback.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+        }
     }
 
     @Override
@@ -318,10 +323,7 @@ final class MemberFacade implements MemberApi {
      */
     private void submitControlRequest(ResponseCallback callback, LongFunction<RaftNode.Command> command) {
         long requestId = nextRequestId();
-        if (closed) callback.complete(Outcome.failure(EtcdError.STOPPED));
-        else if (pending.add(requestId, callback, clock.nanoTime(), CONTROL_REQUEST_BYTES))
-            submit(command.apply(requestId));
-        else callback.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+        submit(requestId, CONTROL_REQUEST_BYTES, callback, command.apply(requestId), null);
     }
 
     @Override

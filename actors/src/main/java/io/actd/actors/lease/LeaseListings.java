@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * many are built at a time. A response whose objects would use more than half of the memory budget for responses fails with
  * {@link EtcdError#LEASE_LIST_TOO_LARGE}. Thread-safe.
  */
-public final class LeaseListings {
+public record LeaseListings(ReadApi member) {
     /** Heap overhead of one key in a response, excluding its bytes. */
     private static final long KEY_OVERHEAD_BYTES = 48;
 
@@ -29,13 +29,6 @@ public final class LeaseListings {
     private static final long LEASE_BYTES = 96;
 
     private record Expiry(long leaseId, long atMillis) {}
-
-    private final ReadApi member;
-
-    /** Creates a builder that reads this member's applied state. */
-    public LeaseListings(ReadApi member) {
-        this.member = member;
-    }
 
     /** Adds the keys that are attached in the applied state (spec L-16), or throws {@link RequestException}. Takes linear time. */
     public LeaseTimeToLiveResponse withKeys(LeaseTimeToLiveResponse response, Consumer<ByteString> authorize) {

@@ -19,17 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Proposes the lessor's commands, and sends it each outcome as a message. A command enters the log only in the term in
  * which the lessor issued it, because a later leader may have renewed the lease (spec L-13, track record L1).
  */
-final class LeaseProposer {
-    private final ProposalApi log;
-    private final ReadApi reads;
-    private final ActorRef<Lessor.Command> lessor;
-
-    LeaseProposer(ProposalApi log, ReadApi reads, ActorRef<Lessor.Command> lessor) {
-        this.log = log;
-        this.reads = reads;
-        this.lessor = lessor;
-    }
-
+record LeaseProposer(ProposalApi log, ReadApi reads, ActorRef<Lessor.Command> lessor) {
     /**
      * Runs a linearizable read, which proves leadership and applies everything committed. Then sends the message, built
      * from null on success or from the error.

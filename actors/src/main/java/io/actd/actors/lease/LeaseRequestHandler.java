@@ -4,35 +4,19 @@ import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ReadApi;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Serves keep-alive and TTL requests on the leader (spec L-10 to L-16). Confined to the {@link Lessor}. */
-final class LeaseRequestHandler {
-    private final ReadApi member;
-    private final LessorLeadership leadership;
-    private final LeaseProposer proposer;
-    private final LeaseRevoker revoker;
-    private final LeaseResponses responses;
-    private final MemberMetrics metrics;
-
-    LeaseRequestHandler(
-            ReadApi member,
-            LessorLeadership leadership,
-            LeaseProposer proposer,
-            LeaseRevoker revoker,
-            LeaseResponses responses,
-            MemberMetrics metrics) {
-        this.member = member;
-        this.leadership = leadership;
-        this.proposer = proposer;
-        this.revoker = revoker;
-        this.responses = responses;
-        this.metrics = metrics;
-    }
-
+record LeaseRequestHandler(
+        ReadApi member,
+        LessorLeadership leadership,
+        LeaseProposer proposer,
+        LeaseRevoker revoker,
+        MemberMetrics metrics) {
     void onKeepAlive(Lessor.KeepAlive request) {
-        renew(new PendingKeepAlive(request, responses.storeRevision(), false));
+        renew(new PendingKeepAlive(request, member.state().store().revision(), false));
     }
 
     void onKeepAliveChecked(Lessor.KeepAliveChecked checked) {
@@ -66,7 +50,7 @@ final class LeaseRequestHandler {
             var leaseIds = lease == null || lease.isImplicit() ? null : List.of(lease.id);
             proposer.whenApplied(leaseIds, error -> new Lessor.KeepAliveChecked(keepAlive.asConfirmed(), error));
         } else if (lease == null) {
-            responses.sendNotFound(keepAlive);
+            keepAlive.respond(member, 0);
         } else if (lease.isExpired(leadership.nowMillis())) {
             revoker.awaitRevocation(lease, keepAlive);
         } else if (lease.checkpointSeconds > 0) {
@@ -77,7 +61,7 @@ final class LeaseRequestHandler {
         } else {
             leases.renew(lease, leadership.nowMillis());
             metrics.leaseRenewed();
-            responses.sendKeepAlive(keepAlive, lease.ttlSeconds);
+            keepAlive.respond(member, lease.ttlSeconds);
         }
     }
 
@@ -103,8 +87,18 @@ final class LeaseRequestHandler {
         var lease = findApplied(leases, request.leaseId());
         if (!confirmed && (lease == null || mayBeStale()))
             proposer.whenApplied(error -> new Lessor.TimeToLiveChecked(request, error));
-        else if (lease == null) responses.sendUnknownLease(request);
-        else responses.sendTimeToLive(request, lease.ttlSeconds, lease.expiresAt - leadership.nowMillis());
+        else if (lease == null) respond(request, -1, 0);
+        else respond(request, Math.max(0, (lease.expiresAt - leadership.nowMillis()) / 1000), lease.ttlSeconds);
+    }
+
+    /** The TTL is in whole seconds, rounded down. It is 0 for a lease that is expired but not revoked, and -1 for none (spec L-8, L-16). */
+    private void respond(Lessor.TimeToLive request, long ttlSeconds, long grantedSeconds) {
+        var response = LeaseTimeToLiveResponse.newBuilder()
+                .setHeader(member.header(member.state().store().revision()))
+                .setID(request.leaseId())
+                .setTTL(ttlSeconds)
+                .setGrantedTTL(grantedSeconds);
+        request.reply().complete(Outcome.success(response.build()));
     }
 
     /**

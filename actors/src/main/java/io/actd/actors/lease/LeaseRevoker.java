@@ -21,7 +21,6 @@ final class LeaseRevoker {
     private final ReadApi member;
     private final LessorLeadership leadership;
     private final LeaseProposer proposer;
-    private final LeaseResponses responses;
     private final LessorSettings settings;
     private final MemberMetrics metrics;
 
@@ -38,13 +37,11 @@ final class LeaseRevoker {
             ReadApi member,
             LessorLeadership leadership,
             LeaseProposer proposer,
-            LeaseResponses responses,
             LessorSettings settings,
             MemberMetrics metrics) {
         this.member = member;
         this.leadership = leadership;
         this.proposer = proposer;
-        this.responses = responses;
         this.settings = settings;
         this.metrics = metrics;
     }
@@ -89,7 +86,7 @@ final class LeaseRevoker {
         var lease = leases == null ? null : leases.remove(leaseId);
         if (lease == null) return;
         waiting -= lease.waiters.size();
-        lease.waiters.forEach(responses::sendNotFound);
+        lease.waiters.forEach(keepAlive -> keepAlive.respond(member, 0));
     }
 
     /** Holds the keep-alive of an expired lease until {@link #onRevoked}. */

@@ -141,11 +141,10 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         this.member = member;
         this.metrics = metrics;
 
-        var responses = new LeaseResponses(member);
         this.proposer = new LeaseProposer(log, member, context.getSelf());
         this.leadership = new LessorLeadership(member, proposer, settings, clock);
-        this.revoker = new LeaseRevoker(member, leadership, proposer, responses, settings, metrics);
-        this.requests = new LeaseRequestHandler(member, leadership, proposer, revoker, responses, metrics);
+        this.revoker = new LeaseRevoker(member, leadership, proposer, settings, metrics);
+        this.requests = new LeaseRequestHandler(member, leadership, proposer, revoker, metrics);
         this.lists = new LeaseListBatcher(leadership, new LeaseListings(member), context.getSelf());
         leadership.recover();
     }
@@ -201,8 +200,6 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         switch (change) {
             case LeaseChange.Granted granted -> onGranted(granted);
             case LeaseChange.Revoked revoked -> onRevoked(revoked.leaseId());
-            // The queue knows its own checkpoints, and read those of earlier leaders at the promotion.
-            case LeaseChange.Checkpointed checkpointed -> {}
         }
     }
 

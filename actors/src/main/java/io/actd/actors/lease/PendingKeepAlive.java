@@ -1,6 +1,9 @@
 package io.actd.actors.lease;
 
+import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ResponseCallback;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.LeaseKeepAliveResponse;
 
 /**
  * A keep-alive in progress.
@@ -19,5 +22,14 @@ record PendingKeepAlive(Lessor.KeepAlive request, long headerRevision, boolean c
 
     PendingKeepAlive asConfirmed() {
         return new PendingKeepAlive(request, headerRevision, true);
+    }
+
+    /** Reports the granted TTL, not the remaining one (spec L-10). An unknown lease has TTL 0, so that the stream stays open (L-11). */
+    void respond(ReadApi member, long ttlSeconds) {
+        var response = LeaseKeepAliveResponse.newBuilder()
+                .setHeader(member.header(headerRevision))
+                .setID(leaseId())
+                .setTTL(ttlSeconds);
+        reply().complete(Outcome.success(response.build()));
     }
 }

@@ -5,7 +5,6 @@ import io.actd.actors.api.ReadApi;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
-import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.statemachine.CommandPayload;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,20 +29,7 @@ public final class NoSpaceAlarm {
 
     /** Returns the command that raises NOSPACE for this member. It has no effect if the alarm is already active. */
     public static CommandPayload of(ReadApi member, ProposalApi proposals) {
-        return command(AlarmRequest.AlarmAction.ACTIVATE, member.memberId(), proposals);
-    }
-
-    /** Returns the command that clears the NOSPACE alarm of a member, unless a client has raised it. */
-    static CommandPayload clear(long memberId, ProposalApi proposals) {
-        return command(AlarmRequest.AlarmAction.DEACTIVATE, memberId, proposals);
-    }
-
-    private static CommandPayload command(AlarmRequest.AlarmAction action, long memberId, ProposalApi proposals) {
-        var alarm = AlarmRequest.newBuilder()
-                .setAction(action)
-                .setMemberID(memberId)
-                .setAlarm(AlarmType.NOSPACE);
-        return proposals.internalCommand(InternalRaftRequest.newBuilder().setAlarm(alarm));
+        return proposals.alarmCommand(AlarmRequest.AlarmAction.ACTIVATE, member.memberId(), AlarmType.NOSPACE);
     }
 
     /** Returns whether NOSPACE is active for this member. */

@@ -7,6 +7,7 @@ import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.AlarmMember;
+import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
 import io.actd.statemachine.CommandPayload;
 import java.io.IOException;
@@ -205,7 +206,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
                 .atInfo()
                 .addKeyValue("member-id", MemberIds.hex(memberId))
                 .log("there is space again; clearing alarm NOSPACE");
-        propose(NoSpaceAlarm.clear(memberId, member));
+        propose(member.alarmCommand(AlarmRequest.AlarmAction.DEACTIVATE, memberId, AlarmType.NOSPACE));
     }
 
     private boolean heapHasRoom() {

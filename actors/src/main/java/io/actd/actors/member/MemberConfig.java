@@ -116,11 +116,6 @@ public record MemberConfig(
         return new Builder(self, clusterId, dataDir);
     }
 
-    /** Returns this configuration for a replacement of this member that joins these members under a new ID. */
-    public MemberConfig rejoinAs(long memberId, List<Member> members) {
-        return withIdentity(self.toBuilder().setID(memberId).build(), clusterId, Start.JOIN, members);
-    }
-
     /** Returns the same settings for another member or cluster. */
     public MemberConfig withIdentity(Member self, long clusterId, Start start, List<Member> initialMembers) {
         return new MemberConfig(

@@ -18,7 +18,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends this member's messages to one peer, on a {@link StreamChannel} and a {@link PipelineChannel} (ADR 15).
+ * Sends this member's messages to one peer, on two {@link PeerChannel}s (ADR 15). The Pipeline carries snapshots, so that they do not delay
+ * heartbeats, and the Stream carries everything else. Once the Stream has failed, it uses the Pipeline's connection whenever it has none.
+ * It does not do so earlier, so that messages do not change connections while both channels are just connecting.
  *
  * <p>It dials round-robin: the peer's URLs from the membership, and the addresses at which the peer was found. It also uses the
  * connections that the peer dials. So two members can communicate as long as one of them can reach the other. All connections must
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     private static final Duration REDIAL_DELAY = Duration.ofMillis(200);
+    private static final int PIPELINE_MESSAGES = 64;
     private static final long LOST_REPORT_INTERVAL_NANOS =
             Duration.ofMillis(200).toNanos();
     /** A process that has been silent for this long may be replaced by one that dials in with its member ID. */
@@ -72,8 +75,8 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     private final long id;
     private final PeerContext peers;
     private final TcpTransport transport;
-    private final PipelineChannel pipeline;
-    private final StreamChannel stream;
+    private final PeerChannel pipeline;
+    private final PeerChannel stream;
     private final Map<ChannelType, Attempt> attempts = new EnumMap<>(ChannelType.class);
     private List<PeerUrl> urls;
     private List<PeerUrl> foundUrls = List.of();
@@ -87,9 +90,9 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         this.urls = urls;
         this.peers = peers;
         this.transport = transport;
-        this.pipeline = new PipelineChannel(peers);
-        this.stream = new StreamChannel(
-                context.getSystem().settings().config().getInt("actd.peer.stream-queue-size"), pipeline, peers);
+        this.pipeline = new PeerChannel(PIPELINE_MESSAGES, peers);
+        this.stream =
+                new PeerChannel(context.getSystem().settings().config().getInt("actd.peer.stream-queue-size"), peers);
         this.lostReportedNanos = peers.nanoTime() - LOST_REPORT_INTERVAL_NANOS;
         onDial(ChannelType.STREAM);
         onDial(ChannelType.PIPELINE);
@@ -197,7 +200,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
 
     private void onDialFailed(ChannelType type, String error) {
         redial(type);
-        if (type == ChannelType.STREAM) stream.failed();
+        if (type == ChannelType.STREAM) stream.fallBackTo(pipeline);
         channel(type).flush();
         channel(type).drain(message -> reportUnsent(message, error));
     }
@@ -233,7 +236,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         if (!channel(connection.type).remove(connection)) return;
         peers.listener().onUnreachable(id);
         if (connection.type != ChannelType.STREAM) return;
-        stream.failed();
+        stream.fallBackTo(pipeline);
         if (!stream.connections().isEmpty()) return;
         getContext()
                 .getLog()

@@ -2,7 +2,6 @@ package io.actd.actors.peer;
 
 import io.actd.actors.api.LogMemory;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.protocol.peer.PeerProto.ChannelType;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,13 +17,12 @@ import org.jspecify.annotations.Nullable;
  * and the one that it accepted. Messages use the older connection, so they stay in order while it is open. Confined to
  * its {@link Peer}.
  */
-abstract sealed class PeerChannel permits StreamChannel, PipelineChannel {
+final class PeerChannel {
     /** Messages up to this size are exempt from the byte limit, so that heartbeats get through. */
     private static final long SMALL_BYTES = 4 << 10;
 
     private record Queued(PeerMessage message, Envelope envelope) {}
 
-    final ChannelType type;
     private final int maxMessages;
     private final PeerMetrics metrics;
     private final MemoryBudgets.Share memory;
@@ -35,8 +33,11 @@ abstract sealed class PeerChannel permits StreamChannel, PipelineChannel {
     private final AtomicInteger heldMessages = new AtomicInteger();
     private final AtomicLong heldBytes = new AtomicLong();
 
-    PeerChannel(ChannelType type, int maxMessages, PeerContext context) {
-        this.type = type;
+    /** The channel whose connection is used while this one has none. */
+    private @Nullable PeerChannel fallback;
+
+    PeerChannel(int maxMessages, PeerContext context) {
+
         this.maxMessages = maxMessages;
         this.metrics = context.metrics();
         this.memory = context.environment().memory().of(LogMemory.UNSENT);
@@ -58,11 +59,15 @@ abstract sealed class PeerChannel permits StreamChannel, PipelineChannel {
         return oldest;
     }
 
+    void fallBackTo(PeerChannel other) {
+        fallback = other;
+    }
+
     /** The connection for the next message; null if it has to wait. */
     @Nullable
     PeerConnection route() {
         for (var connection : connections) if (connection.isOpen()) return connection;
-        return null;
+        return fallback == null ? null : fallback.route();
     }
 
     /**

@@ -2,8 +2,6 @@ package io.actd.actors.peer;
 
 /** Metrics of peer traffic (spec operations.md §8.3). Peers are identified by member ID. Thread-safe and cheap. */
 public interface PeerMetrics {
-    /** Records nothing. */
-    PeerMetrics NONE = new PeerMetrics() {};
 
     /** Counts a message of this encoded size that was written to the socket. */
     default void sent(long peer, long bytes) {}

@@ -14,7 +14,4 @@ public interface PeerNetwork {
      * @param listener receives every message that arrives from now on
      */
     PeerTransport open(ActorContext<?> guardian, PeerIdentity self, PeerListener listener);
-
-    /** The network of a single-member cluster. */
-    PeerNetwork NONE = (guardian, self, listener) -> PeerTransport.NONE;
 }

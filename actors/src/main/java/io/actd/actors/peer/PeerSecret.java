@@ -2,13 +2,11 @@ package io.actd.actors.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The secret that members share. During a rotation a member has two, and accepts every peer that knows one of them. A member without
@@ -16,7 +14,6 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class PeerSecret {
     private static final String PUBLIC = "none";
-    private static final String ALGORITHM = "HmacSHA256";
     private static final int MAC_BYTES = 32;
     private static final int MIN_CHARS = 32;
 
@@ -78,13 +75,7 @@ public final class PeerSecret {
     }
 
     private static byte[] mac(String secret, Purpose purpose, byte[] data) {
-        try {
-            var mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(secret.getBytes(UTF_8), ALGORITHM));
-            mac.update(("actd peer " + purpose + "\n").getBytes(UTF_8));
-            return mac.doFinal(data);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
-        }
+        var message = Bytes.concat(("actd peer " + purpose + "\n").getBytes(UTF_8), data);
+        return Hashing.hmacSha256(secret.getBytes(UTF_8)).hashBytes(message).asBytes();
     }
 }

@@ -29,16 +29,4 @@ public interface PeerTransport {
 
     /** Names the Raft leader, whose Pekko cluster this member joins; 0 if there is none. Called when it changes. */
     default void leader(long memberId) {}
-
-    /** The transport of a single-member cluster; drops every message. */
-    PeerTransport NONE = new PeerTransport() {
-        @Override
-        public void send(PeerMessage message) {}
-
-        @Override
-        public void members(Collection<PeerAddress> members) {}
-
-        @Override
-        public void introduce(PeerAddress member) {}
-    };
 }

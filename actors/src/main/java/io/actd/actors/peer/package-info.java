@@ -8,8 +8,8 @@
  *        │ PeerMessage                                                   ▲ PeerMessage
  *   TcpTransport                                                    PeerListener
  *        │                                                               │
- *   Peer (an actor) ─┬─ StreamChannel ─── PeerConnection ══ Netty ══ PeerConnection
- *                    └─ PipelineChannel ─ PeerConnection ══ Netty ══ PeerConnection
+ *   Peer (an actor) ─┬─ PeerChannel ───── PeerConnection ══ Netty ══ PeerConnection
+ *                    └─ PeerChannel ───── PeerConnection ══ Netty ══ PeerConnection
  *
  *   ReachabilityMonitor ◀── Pekko Cluster ◀── Artery ◀── ArteryRelay ◀── PeerPort
  * </pre>

@@ -27,10 +27,10 @@ final class ClientRequests {
 
     private final RaftNodeDependencies dependencies;
     private final PendingResponses pending;
-    private final RequestBatcher batcher;
+    final RequestBatcher batcher;
     private final ForwardedProposals forwarded;
     private final ConfChangeQueue changes;
-    private final LeaderTransfers transfers;
+    final LeaderTransfers transfers;
     private final ReadQueue reads = new ReadQueue();
     private final TimeoutClassifier timeouts;
 
@@ -45,14 +45,6 @@ final class ClientRequests {
                 dependencies.connections(),
                 dependencies.memberId(),
                 dependencies.config().electionTimeout().toNanos());
-    }
-
-    RequestBatcher batcher() {
-        return batcher;
-    }
-
-    LeaderTransfers transfers() {
-        return transfers;
     }
 
     /** Requeues deferred proposals and resends lost ones. */

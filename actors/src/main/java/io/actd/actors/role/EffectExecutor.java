@@ -29,10 +29,10 @@ final class EffectExecutor {
     private final WalQueue wal;
     private final ActorRef<Applier.Command> applier;
     private final ActorRef<Event.LogRead> walReadAdapter;
-    private final SnapshotSenders<RaftNode.Command> senders;
-    private final SnapshotInstaller installer;
-    private final HeartbeatMonitor heartbeats;
-    private final CommitNotifier notifier;
+    final SnapshotSenders<RaftNode.Command> senders;
+    final SnapshotInstaller installer;
+    final HeartbeatMonitor heartbeats;
+    final CommitNotifier notifier;
     private final UnappliedLeaseChanges leaseChanges = new UnappliedLeaseChanges();
     private final Logger log;
 
@@ -52,8 +52,7 @@ final class EffectExecutor {
         this.wal = wal;
         this.applier = applier;
         this.log = context.getLog();
-        this.senders = new SnapshotSenders<>(
-                context, dependencies.snapshots(), environment.failpoints(), RaftNode.FromSender::new);
+        this.senders = new SnapshotSenders<>(context, dependencies.snapshots(), RaftNode.FromSender::new);
         var openAdapter = context.messageAdapter(SnapshotReceiver.OpenResponse.class, RaftNode.FromReceiver::new);
         this.installer =
                 new SnapshotInstaller(dependencies.receiver(), openAdapter, applier, wal, dependencies.metrics());
@@ -64,22 +63,6 @@ final class EffectExecutor {
                 environment.clock(),
                 message -> transport.send(new PeerMessage.Raft(message)),
                 () -> self.tell(RaftNode.CommitNotificationDue.INSTANCE));
-    }
-
-    SnapshotSenders<RaftNode.Command> senders() {
-        return senders;
-    }
-
-    SnapshotInstaller installer() {
-        return installer;
-    }
-
-    HeartbeatMonitor heartbeats() {
-        return heartbeats;
-    }
-
-    CommitNotifier notifier() {
-        return notifier;
     }
 
     /** Executes the effects of one event, after which the core has {@code status}, and starts the next WAL write. */
@@ -100,7 +83,7 @@ final class EffectExecutor {
                     dependencies.listener().onEvent(new MemberEvent.TransferStarted(TransferReason.STALLED_DISK));
                     logDiskStall(stalled.to());
                 }
-                case Effect.TransferEnded ended -> requests.transfers().complete(ended.to(), ended.completed());
+                case Effect.TransferEnded ended -> requests.transfers.complete(ended.to(), ended.completed());
                 case Effect.ReadLog read -> dependencies.walReader().tell(new WalReader.Read(read, walReadAdapter));
                 case Effect.SendSnapshot send -> senders.start(send.peer());
                 case Effect.InstallSnapshot install -> installer.install(install.snapshot());

@@ -72,7 +72,7 @@ final class RaftDriver {
     }
 
     RequestBatcher batcher() {
-        return requests.batcher();
+        return requests.batcher;
     }
 
     RaftStatus status() {
@@ -105,7 +105,7 @@ final class RaftDriver {
             case RaftNode.ProposalUnsent unsent -> requests.onUnsent(unsent.proposal());
             case RaftNode.ProposalsRejected rejected -> requests.onRejectedByLeader(rejected.rejection());
             case RaftNode.PeerUnreachable unreachable -> feed(new Event.PeerUnreachable(unreachable.peer()));
-            case RaftNode.PeerLeft left -> requests.transfers().complete(left.peer(), false);
+            case RaftNode.PeerLeft left -> requests.transfers.complete(left.peer(), false);
             case RaftNode.SubmitBatch submit -> submitBatch();
             case RaftNode.ProposeInTerm propose -> onProposeInTerm(propose);
             case RaftNode.ChangeMembers change -> onChangeMembers(change);
@@ -119,11 +119,11 @@ final class RaftDriver {
             case RaftNode.FromApplier(Applier.TermStarted started) -> requests.onTermStarted(started.term());
             case RaftNode.FromApplier(Applier.StoreDurable durable) -> onStoreDurable(durable.snapshot());
             case RaftNode.FromSender from -> onSnapshotSent(from.finished());
-            case RaftNode.FromReceiver from -> feed(effects.installer().onOpenResponse(from.response()));
-            case RaftNode.SnapshotAcknowledged acknowledged -> effects.senders().onAck(acknowledged.ack());
+            case RaftNode.FromReceiver from -> feed(effects.installer.onOpenResponse(from.response()));
+            case RaftNode.SnapshotAcknowledged acknowledged -> effects.senders.onAck(acknowledged.ack());
             case RaftNode.SendSnapshot send -> onSendSnapshot(send.peer());
             case RaftNode.ReplaceStore replace -> applier.tell(new Applier.Replace(replace.snapshot()));
-            case RaftNode.CommitNotificationDue due -> effects.notifier().sendDue();
+            case RaftNode.CommitNotificationDue due -> effects.notifier.sendDue();
             case RaftNode.Tick tick -> onTick();
         }
         held.release(); // if this member no longer leads, the core ignores them
@@ -132,10 +132,10 @@ final class RaftDriver {
     /** Runs one event through the core; does nothing for null. */
     private void feed(@Nullable Event event) {
         if (event == null) return;
-        var step = raft().on(event);
+        var results = raft().on(event);
         // Publish first: this member must know its new status before its peers do.
         if (publisher.publish(raft())) requests.onLeaderElected();
-        effects.execute(step.effects(), status());
+        effects.execute(results, status());
     }
 
     // ---- leadership
@@ -156,20 +156,20 @@ final class RaftDriver {
     }
 
     void startLeading() {
-        dependencies.applier().actors().lessor().tell(new Lessor.Promoted(status().term()));
+        dependencies.applier().lessor().tell(new Lessor.Promoted(status().term()));
     }
 
     void stopLeading() {
         effects.stopLeading();
         corruptPeers.clear();
-        dependencies.applier().actors().lessor().tell(Lessor.Demoted.INSTANCE);
+        dependencies.applier().lessor().tell(Lessor.Demoted.INSTANCE);
     }
 
     // ---- peer messages
 
     private void onReceive(Message message) {
         if (message instanceof Message.HeartbeatResponse response) {
-            effects.heartbeats().onResponse(response);
+            effects.heartbeats.onResponse(response);
             dependencies.connections().recordHeartbeatResponse(response.from());
         }
         if (message instanceof Message.TimeoutNow) onCampaign(message.term() + 1, true);
@@ -197,8 +197,8 @@ final class RaftDriver {
     private void appendForwarded(Message.ForwardedProposal proposal) {
         feed(new Event.Receive(proposal));
         if (status().isLeader()) {
-            effects.notifier()
-                    .onProposalForwarded(proposal.from(), raft().lastEntry().index());
+            effects.notifier.onProposalForwarded(
+                    proposal.from(), raft().lastEntry().index());
         }
     }
 
@@ -240,11 +240,11 @@ final class RaftDriver {
     /** Starts or rejects a leadership transfer. May be called before {@link #start}. */
     void onTransferLeadership(RaftNode.TransferLeadership request) {
         if (!status().isLeader()) {
-            requests.transfers().reject(request, EtcdError.NOT_LEADER);
+            requests.transfers.reject(request, EtcdError.NOT_LEADER);
         } else if (!raft().membership().isVoter(request.to())) {
-            requests.transfers().reject(request, EtcdError.BAD_TRANSFEREE);
+            requests.transfers.reject(request, EtcdError.BAD_TRANSFEREE);
         } else {
-            requests.transfers().add(request);
+            requests.transfers.add(request);
             feed(new Event.TransferLeadership(request.to()));
         }
     }
@@ -257,7 +257,7 @@ final class RaftDriver {
         if (batch.saved() != null) compactor.onSaved(batch.saved());
         if (batch.restart() != null) {
             compactor.onLogStart(batch.restart());
-            feed(effects.installer().onPersisted(batch.restart()));
+            feed(effects.installer.onPersisted(batch.restart()));
         }
         if (!batch.lastIds().isEmpty())
             dependencies.metrics().persisted(batch.lastIds().getLast().index());
@@ -267,7 +267,7 @@ final class RaftDriver {
     private void onApplied(Applier.AppliedTo applied) {
         feed(new Event.Applied(applied.index()));
         if (applied.membership() == null) return;
-        effects.notifier().flush(); // while a removed member is still reachable
+        effects.notifier.flush(); // while a removed member is still reachable
         feed(new Event.MembershipApplied(applied.index(), applied.membership()));
         dependencies.onMembershipChange().run();
         campaignIfAlone();
@@ -282,12 +282,12 @@ final class RaftDriver {
     private void onSendSnapshot(long peer) {
         if (status().isLeader() && !dependencies.state().isCorrupt()) {
             corruptPeers.add(peer);
-            effects.senders().startIfIdle(peer);
+            effects.senders.startIfIdle(peer);
         }
     }
 
     private void onSnapshotSent(SnapshotSender.Finished finished) {
-        if (effects.senders().onFinished(finished)) {
+        if (effects.senders.onFinished(finished)) {
             boolean corrupt = corruptPeers.remove(finished.peer());
             dependencies
                     .listener()

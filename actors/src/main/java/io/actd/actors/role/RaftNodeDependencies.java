@@ -8,8 +8,8 @@ import io.actd.actors.applier.ApplierDependencies;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerTransport;
+import io.actd.actors.snapshot.SnapshotDependencies;
 import io.actd.actors.snapshot.SnapshotReceiver;
-import io.actd.actors.snapshot.SnapshotSource;
 import io.actd.actors.wal.WalReader;
 import io.actd.persistence.environment.Environment;
 import io.actd.raft.RaftConfig;
@@ -32,7 +32,7 @@ public record RaftNodeDependencies(
         ApplierDependencies applier,
         PeerTransport peers,
         PeerConnections connections,
-        SnapshotSource snapshots,
+        SnapshotDependencies snapshots,
         ActorRef<SnapshotReceiver.Command> receiver,
         ActorRef<WalReader.Read> walReader,
         Consumer<RaftStatus> onStatus,

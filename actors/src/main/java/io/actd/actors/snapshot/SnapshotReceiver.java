@@ -1,17 +1,13 @@
 package io.actd.actors.snapshot;
 
-import io.actd.actors.api.SnapshotMetrics;
 import io.actd.actors.applier.ReceivedSnapshot;
-import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
-import io.actd.actors.peer.PeerTransport;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.environment.Environment;
 import io.actd.raft.SnapshotMetadata;
-import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.snapshot.CorruptSnapshotException;
+import io.actd.statemachine.snapshot.SnapshotRestorer;
 import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -66,20 +62,13 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     /** The snapshot is incomplete, was superseded by a newer one, or cannot be loaded. */
     public record Unavailable(SnapshotMetadata metadata) implements OpenResponse {}
 
-    /** The receiver's collaborators and settings. */
-    public record Dependencies(
-            PeerIdentity self,
-            PeerTransport peers,
-            StateMachine state,
-            StoreDirectories stores,
-            Environment environment,
-            SnapshotSettings settings,
-            SnapshotMetrics metrics) {}
+    private record IncomingSnapshot(
+            long from, long transferId, SnapshotMetadata metadata, SnapshotRestorer restorer, long startNanos) {}
 
     /** A completely received, durable snapshot. Its backend stays open, since it is likely to be installed soon. */
     private record CompleteSnapshot(SnapshotMetadata metadata, Backend backend) {}
 
-    private final Dependencies dependencies;
+    private final SnapshotDependencies dependencies;
     /**
      * The highest transfer id of each sender; transfers with lower ids are obsolete. Cleared after the idle timeout.
      */
@@ -87,11 +76,16 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
 
     private long lastChunkNanos;
     private @Nullable IncomingSnapshot current;
+
+    /** The chunk that {@link #current} needs next. */
+    private long nextSeq;
+
     private @Nullable CompleteSnapshot complete;
     /** The loaded snapshot that the applier has not installed yet. */
     private @Nullable Opened opened;
 
-    private SnapshotReceiver(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
+    private SnapshotReceiver(
+            ActorContext<Command> context, TimerScheduler<Command> timers, SnapshotDependencies dependencies) {
         super(context);
         context.setLoggerName(SnapshotReceiver.class); // otherwise Pekko names the logger after the timer
         this.dependencies = dependencies;
@@ -101,7 +95,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     }
 
     /** Creates the receiver, which must be spawned on the blocking dispatcher. */
-    public static Behavior<Command> create(Dependencies dependencies) {
+    public static Behavior<Command> create(SnapshotDependencies dependencies) {
         return Behaviors.setup(
                 context -> Behaviors.withTimers(timers -> new SnapshotReceiver(context, timers, dependencies)));
     }
@@ -136,7 +130,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     private void onChunk(SnapshotChunk chunk) {
         if (isAvailable(chunk.metadata())) {
             acknowledge(chunk, chunk.seq() + 1, true);
-        } else if (current != null && current.owns(chunk)) {
+        } else if (current != null && current.from == chunk.from() && current.transferId == chunk.transferId()) {
             accept(current, chunk);
         } else if (chunk.transferId() <= lastTransferIds.getOrDefault(chunk.from(), 0L)) {
             reject(chunk, "transfer is obsolete");
@@ -169,6 +163,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
                     && complete.metadata().index() == first.metadata().index()) removeComplete();
             var restorer = dependencies.stores().newRestorer(dependencies.self().clusterId(), first.metadata());
             current = new IncomingSnapshot(first.from(), first.transferId(), first.metadata(), restorer, now());
+            nextSeq = 0;
             log(Level.INFO, first.metadata(), "receiving database snapshot");
             accept(current, first);
         } catch (UncheckedIOException e) {
@@ -179,10 +174,11 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
 
     private void accept(IncomingSnapshot transfer, SnapshotChunk chunk) {
         lastChunkNanos = now();
-        if (chunk.seq() == transfer.nextSeq) {
+        if (chunk.seq() == nextSeq) {
             long startNanos = now();
             try {
-                transfer.add(chunk);
+                transfer.restorer.add(chunk.bytes().asReadOnlyByteBuffer(), chunk.last());
+                nextSeq++;
             } catch (CorruptSnapshotException | UncheckedIOException e) {
                 abort(transfer);
                 current = null;
@@ -194,17 +190,17 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
                         .metrics()
                         .onReceiveSucceeded(chunk.from(), now() - transfer.startNanos, now() - startNanos);
                 finish(transfer);
-                acknowledge(chunk, transfer.nextSeq, true);
+                acknowledge(chunk, nextSeq, true);
                 return;
             }
         }
-        acknowledge(chunk, transfer.nextSeq, false);
+        acknowledge(chunk, nextSeq, false);
     }
 
     private void finish(IncomingSnapshot transfer) {
         current = null;
         removeComplete();
-        complete = new CompleteSnapshot(transfer.metadata, transfer.takeBackend());
+        complete = new CompleteSnapshot(transfer.metadata, transfer.restorer.takeBackend());
         log(Level.INFO, transfer.metadata, "received and saved database snapshot");
     }
 
@@ -288,7 +284,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     private void abort(@Nullable IncomingSnapshot transfer) {
         if (transfer == null) return;
         dependencies.metrics().onReceiveFailed(transfer.from);
-        transfer.close();
+        transfer.restorer.close();
         remove(transfer.metadata);
     }
 

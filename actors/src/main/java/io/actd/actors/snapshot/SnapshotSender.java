@@ -57,7 +57,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     private static final long CREDIT_NANOS = Duration.ofMillis(20).toNanos();
 
     private final TimerScheduler<Command> timers;
-    private final SnapshotSource source;
+    private final SnapshotDependencies source;
     private final SnapshotSettings settings;
     private final long peer;
     private final long transferId;
@@ -78,7 +78,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     private SnapshotSender(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
-            SnapshotSource source,
+            SnapshotDependencies source,
             long peer,
             long transferId,
             boolean throttled,
@@ -91,7 +91,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         this.peer = peer;
         this.transferId = transferId;
         this.owner = owner;
-        this.encoder = source.openEncoder();
+        this.encoder = SnapshotEncoder.of(source.state(), source.self().clusterId(), settings.chunkBytes());
         this.throttled = throttled;
         this.storeBytes = source.state().maintenance().dbSizeBytes();
         this.startNanos = now();
@@ -111,7 +111,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
      * @param throttled whether to limit the rate as configured, to reduce the impact on clients
      */
     static Behavior<Command> create(
-            SnapshotSource source, long peer, long transferId, boolean throttled, ActorRef<Finished> owner) {
+            SnapshotDependencies source, long peer, long transferId, boolean throttled, ActorRef<Finished> owner) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             var sender = new SnapshotSender(context, timers, source, peer, transferId, throttled, owner);
             sender.fillWindow();
@@ -224,6 +224,6 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     }
 
     private long now() {
-        return source.clock().nanoTime();
+        return source.environment().clock().nanoTime();
     }
 }

@@ -3,7 +3,7 @@ package io.actd.actors.snapshot;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.supervision.Supervision;
-import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.Clock;
 import io.actd.raft.SnapshotMetadata;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,8 +19,8 @@ public final class SnapshotSenders<C> {
     private record Transfer(long transferId, ActorRef<SnapshotSender.Command> sender) {}
 
     private final ActorContext<C> context;
-    private final SnapshotSource source;
-    private final Failpoints failpoints;
+    private final SnapshotDependencies source;
+    private final Clock clock;
     private final ActorRef<SnapshotSender.Finished> finishedAdapter;
     private final Function<SnapshotSender.Finished, C> wrapFinished;
     private final Map<Long, Transfer> running = new HashMap<>();
@@ -35,18 +35,16 @@ public final class SnapshotSenders<C> {
      * @param wrapFinished wraps a transfer's result in a message for the owner, which then calls {@link #onFinished}
      */
     public SnapshotSenders(
-            ActorContext<C> context,
-            SnapshotSource source,
-            Failpoints failpoints,
-            Function<SnapshotSender.Finished, C> wrapFinished) {
+            ActorContext<C> context, SnapshotDependencies source, Function<SnapshotSender.Finished, C> wrapFinished) {
+
         this.context = context;
-        this.failpoints = failpoints;
+        this.clock = source.environment().clock();
         this.source = source;
         this.wrapFinished = wrapFinished;
         this.finishedAdapter = context.messageAdapter(SnapshotSender.Finished.class, wrapFinished::apply);
         // Later processes start with higher ids, so that a receiver can distinguish a new transfer from a delayed
         // chunk.
-        this.lastTransferId = source.clock().epochMillis() << 16;
+        this.lastTransferId = clock.epochMillis() << 16;
     }
 
     /**
@@ -58,12 +56,13 @@ public final class SnapshotSenders<C> {
         stop(peer);
         long id = ++lastTransferId;
         var name = "snapshot-sender-" + id;
-        long recentCutoffNanos = source.clock().nanoTime()
-                - source.settings().throttle().targetDuration().toNanos();
+        long recentCutoffNanos =
+                clock.nanoTime() - source.settings().throttle().targetDuration().toNanos();
         deliveredNanos.values().removeIf(delivered -> delivered - recentCutoffNanos < 0);
         boolean throttled = !deliveredNanos.containsKey(peer);
         var behavior = Supervision.stopOnFailure(
-                SnapshotSender.create(source, peer, id, throttled, finishedAdapter), failpoints);
+                SnapshotSender.create(source, peer, id, throttled, finishedAdapter),
+                source.environment().failpoints());
         var sender = context.spawn(behavior, name, StoreFlusher.dispatcher());
         // Reports a sender that crashes or fails to start. After a normal finish this message is stale and ignored.
         context.watchWith(
@@ -89,8 +88,7 @@ public final class SnapshotSenders<C> {
         var transfer = running.get(finished.peer());
         if (transfer == null || transfer.transferId() != finished.transferId()) return false;
         running.remove(finished.peer());
-        if (finished.delivered())
-            deliveredNanos.put(finished.peer(), source.clock().nanoTime());
+        if (finished.delivered()) deliveredNanos.put(finished.peer(), clock.nanoTime());
         return true;
     }
 

@@ -29,7 +29,7 @@ class PendingResponsesTest {
     }
 
     private boolean add(long requestId, long heldBytes) {
-        return pending.add(requestId, outcome -> {}, 0, heldBytes);
+        return pending.add(requestId, outcome -> {}, 0, heldBytes, null);
     }
 
     @Test
@@ -73,7 +73,7 @@ class PendingResponsesTest {
 
     @Test
     void termBoundCommand_isNeverRetried() {
-        assertTrue(pending.add(1, outcome -> {}, 0, 1));
+        assertTrue(pending.add(1, outcome -> {}, 0, 1, null));
         pending.setProposalTerm(1, 5);
         assertEquals(List.of(), pending.takeLostBefore(9));
     }

@@ -20,7 +20,6 @@ import io.actd.protocol.api.Member;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.raft.Message;
-import io.actd.statemachine.snapshot.SnapshotFailpoints;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -179,12 +178,12 @@ class ClusterSnapshotTest {
             var follower = cluster.follower();
             sendHalf(cluster, follower);
             // A crashed process deletes no files.
-            follower.failpoints.arm(SnapshotFailpoints.BEFORE_DELETE, name -> {
+            follower.failpoints.arm("store-before-delete", name -> {
                 throw new FailpointException(name);
             });
             follower.kill();
             assertEquals(2, follower.stores().size());
-            follower.failpoints.disarm(SnapshotFailpoints.BEFORE_DELETE);
+            follower.failpoints.disarm("store-before-delete");
             heal(cluster);
             follower.start();
             assertEquals("v1299", follower.valueOf("k99"));
@@ -201,11 +200,11 @@ class ClusterSnapshotTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                SnapshotFailpoints.BEFORE_COMPLETE,
-                SnapshotFailpoints.AFTER_COMPLETE,
-                WalFailpoints.AFTER_WRITE,
-                WalFailpoints.AFTER_SNAPSHOT,
-                SnapshotFailpoints.BEFORE_DELETE
+                "copy-before-complete",
+                "copy-after-complete",
+                "wal-after-write-before-sync",
+                "wal-after-mark",
+                "store-before-delete"
             })
     @Tag("soak")
     void crashDuringInstall_restartsAndCatchesUp(String failpoint) { // D17
@@ -214,7 +213,7 @@ class ClusterSnapshotTest {
             leaveBehind(cluster, follower);
             var crashed = new AtomicBoolean();
             // The first store to be deleted is a leftover, if there is one; the second is the store that was replaced.
-            var left = new AtomicInteger(failpoint.equals(SnapshotFailpoints.BEFORE_DELETE) ? 1 : 0);
+            var left = new AtomicInteger(failpoint.equals("store-before-delete") ? 1 : 0);
             Runnable arm = () -> follower.failpoints.arm(failpoint, name -> {
                 if (left.getAndDecrement() > 0) return;
                 crashed.set(true);

@@ -14,7 +14,9 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberExtensions;
 import io.actd.actors.member.StorageSettings;
-import io.actd.actors.peer.PeerNetwork;
+import io.actd.actors.peer.PeerAddress;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerTransport;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.environment.Clock;
@@ -43,6 +45,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -92,7 +95,11 @@ class MemberTest {
                 io.actd.actors.guardian.Member.create(
                         config,
                         new MemberDependencies(
-                                environment, storage, PeerNetwork.NONE, MemberMetrics.NONE, MemberExtensions.NONE),
+                                environment,
+                                storage,
+                                (guardian, identity, listener) -> new NoPeers(),
+                                MemberMetrics.NONE,
+                                MemberExtensions.NONE),
                         opened -> {},
                         ready),
                 "actd");
@@ -303,5 +310,16 @@ class MemberTest {
                 "still in the log",
                 get(retryable.api(), "foo").getKvs(0).getValue().toStringUtf8());
         stop(retryable);
+    }
+
+    private static final class NoPeers implements PeerTransport {
+        @Override
+        public void send(PeerMessage message) {}
+
+        @Override
+        public void members(Collection<PeerAddress> members) {}
+
+        @Override
+        public void introduce(PeerAddress member) {}
     }
 }

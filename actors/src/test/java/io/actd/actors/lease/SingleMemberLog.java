@@ -216,7 +216,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
         var applied = state.apply(new Entry(1, ++index, Entry.Type.NORMAL, command));
         if (!applied.leaseChanges().isEmpty()) onChanges.accept(applied.leaseChanges());
         var outcome = applied.outcome();
-        if (outcome == null) throw new AssertionError("no outcome for " + command.request());
+        if (outcome == null) throw new AssertionError("no outcome for " + CommandPayload.decode(command));
         return outcome;
     }
 
@@ -227,7 +227,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
 
     @Override
     public synchronized void propose(CommandPayload command, ResponseCallback callback) {
-        proposed.add(command.request());
+        proposed.add(CommandPayload.decode(command));
         if (proposalError != null) callback.complete(Outcome.failure(proposalError));
         else if (holdProposals) heldProposals.add(() -> callback.complete(apply(command)));
         else callback.complete(apply(command));

@@ -42,9 +42,9 @@ final class SampleMessages {
     private static Stream<Message> raftMessages() {
         return Stream.of(
                 new Message.RequestVote(1, 2, 7, new EntryId(6, 80), true, false, new EntryId(5, 70)),
-                new Message.RequestVote(1, 2, 7, new EntryId(0, 0), false, true),
+                new Message.RequestVote(1, 2, 7, new EntryId(0, 0), false, true, EntryId.ZERO),
                 new Message.RequestVoteResponse(1, 2, 7, false, true, new EntryId(5, 70)),
-                new Message.RequestVoteResponse(1, 2, 7, true, false),
+                new Message.RequestVoteResponse(1, 2, 7, true, false, EntryId.ZERO),
                 append(80, "put a", "", "put b"),
                 append(80),
                 new Message.AppendEntriesResponse(1, 2, 7, 83, false, EntryId.ZERO),

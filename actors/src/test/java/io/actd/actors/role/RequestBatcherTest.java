@@ -26,7 +26,7 @@ class RequestBatcherTest {
     private final List<EtcdError> readErrors = new ArrayList<>();
 
     private CommandPayload command(long id, long receivedNanos) {
-        assertTrue(pending.add(id, outcome -> responses.put(id, outcome), receivedNanos, 1));
+        assertTrue(pending.add(id, outcome -> responses.put(id, outcome), receivedNanos, 1, null));
         return CommandPayload.of(InternalRaftRequest.newBuilder()
                 .setHeader(RequestHeader.newBuilder().setID(id))
                 .build());

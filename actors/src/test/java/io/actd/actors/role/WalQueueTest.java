@@ -56,7 +56,7 @@ class WalQueueTest {
     // Figure 2: updated on stable storage before responding.
     @Test
     void batchPersisted_releasesItsMessages() {
-        var vote = new Message.RequestVoteResponse(1, 2, 4, false, true);
+        var vote = new Message.RequestVoteResponse(1, 2, 4, false, true, EntryId.ZERO);
         queue.add(new Effect.Persist(new HardState(4, 2, 0), List.of(), new EntryId(3, 0), true, List.of(vote)));
         queue.writeNext();
         assertEquals(new HardState(4, 2, 0), written().hardState());

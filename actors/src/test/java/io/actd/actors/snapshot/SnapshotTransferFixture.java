@@ -158,9 +158,10 @@ final class SnapshotTransferFixture implements AutoCloseable {
 
     private Behavior<Owner> owner() {
         var identity = new PeerIdentity(9, LEADER);
-        var source = new SnapshotSource(leader, identity, new FaultyTransport(), Clock.system(), settings, metrics);
+        var source = new SnapshotDependencies(
+                identity, new FaultyTransport(), leader, stores, environment, settings, metrics);
         return Behaviors.setup(context -> {
-            var senders = new SnapshotSenders<Owner>(context, source, new Failpoints(), Owner.FromSender::new);
+            var senders = new SnapshotSenders<Owner>(context, source, Owner.FromSender::new);
             return Behaviors.receive(Owner.class)
                     .onAnyMessage(message -> {
                         switch (message) {
@@ -179,7 +180,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
     }
 
     private Behavior<SnapshotReceiver.Command> receiving() {
-        return SnapshotReceiver.create(new SnapshotReceiver.Dependencies(
+        return SnapshotReceiver.create(new SnapshotDependencies(
                 new PeerIdentity(9, FOLLOWER),
                 new FaultyTransport(),
                 follower,

@@ -13,7 +13,6 @@ import io.actd.extensions.timeline.Timeline;
 import io.actd.node.rpc.RpcClient;
 import io.actd.node.rpc.TlsOptions;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.wal.WalFailpoints;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.extension.DiagnoseResponse;
@@ -226,7 +225,7 @@ class DoctorTest {
     void slowDisk_leaderIsMovedAndAHangingSyncIsCritical() {
         cluster.start(3, Map.of("election-timeout", "3000"));
         var slow = m(1).failpoints;
-        slow.arm(WalFailpoints.IN_SYNC, name -> LockSupport.parkNanos(DELAY.toNanos()));
+        slow.arm("wal-in-sync", name -> LockSupport.parkNanos(DELAY.toNanos()));
         Runnable leadAndWrite = () -> {
             cluster.actdctl("move-leader m1");
             cluster.actdctl("put a b");
@@ -238,7 +237,7 @@ class DoctorTest {
         assertFalse(cluster.succeed("cluster status").contains("m1 leads"));
 
         var repaired = new CompletableFuture<Boolean>();
-        slow.arm(WalFailpoints.IN_SYNC, name -> repaired.join());
+        slow.arm("wal-in-sync", name -> repaired.join());
         try {
             seesWhile(
                     () -> cluster.actdctl("put a b --command-timeout=5s --endpoints " + m(2).clientUrl),

@@ -39,10 +39,6 @@ class DocumentedNamesTest {
     @Test
     void failpointsPage_listsTheFailpoints() {
         var failpoints = matches(Pattern.compile("\\bhit\\(\\s*" + NAME), CODE);
-        var constants = CODE.stream()
-                .filter(file -> file.toString().matches(".*\\wFailpoints\\.java"))
-                .toList();
-        failpoints.addAll(matches(Pattern.compile("String [A-Z_]+ =\\s*" + NAME), constants));
         assertFalse(failpoints.isEmpty());
         assertEquals(firstColumn("docs/design/failpoints.md"), failpoints);
     }

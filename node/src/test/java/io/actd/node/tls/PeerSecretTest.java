@@ -90,7 +90,7 @@ class PeerSecretTest {
 
     private TcpNetwork network(String secrets) {
         var environment = new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(), new Failpoints());
-        var network = new TcpNetwork(PeerMetrics.NONE, environment, tls(secrets), PekkoCluster.NONE, urls -> {});
+        var network = new TcpNetwork(new PeerMetrics() {}, environment, tls(secrets), PekkoCluster.NONE, urls -> {});
         opened.add(network);
         return network;
     }

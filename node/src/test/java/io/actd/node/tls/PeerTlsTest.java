@@ -60,7 +60,7 @@ class PeerTlsTest {
                 .peers();
         var environment = new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(), new Failpoints());
         return new TcpNetwork(
-                PeerMetrics.NONE,
+                new PeerMetrics() {},
                 environment,
                 new PeerTls(() -> TlsContext.open(settings), () -> List.of("member.test"), PeerSecret.NONE),
                 PekkoCluster.NONE,

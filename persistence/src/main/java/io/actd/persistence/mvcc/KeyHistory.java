@@ -17,22 +17,27 @@ public abstract sealed class KeyHistory {
     /** Six varints of at most ten bytes. */
     static final int MAX_PACKED_BYTES = 60;
 
+    final int liveBytes;
+    final long createRevision;
+    final long version;
+
+    private KeyHistory(int liveBytes, long createRevision, long version) {
+        this.liveBytes = liveBytes;
+        this.createRevision = createRevision;
+        this.version = version;
+    }
+
     /** A history of one put. This is the common case, so it is kept small. */
     private static final class Single extends KeyHistory {
         private final long main;
-        private final long createRevision;
-        private final long version;
         private final int sub;
         private final int recordBytes;
-        private final int liveBytes;
 
         Single(long main, int sub, int recordBytes, int liveBytes, long createRevision, long version) {
-            this.liveBytes = liveBytes;
+            super(liveBytes, createRevision, version);
             this.main = main;
             this.sub = sub;
             this.recordBytes = recordBytes;
-            this.createRevision = createRevision;
-            this.version = version;
         }
 
         @Override
@@ -63,21 +68,6 @@ public abstract sealed class KeyHistory {
         @Override
         public boolean isTombstone(int position) {
             return false;
-        }
-
-        @Override
-        long createRevision() {
-            return createRevision;
-        }
-
-        @Override
-        long version() {
-            return version;
-        }
-
-        @Override
-        public int liveBytes() {
-            return liveBytes;
         }
 
         @Override
@@ -117,19 +107,14 @@ public abstract sealed class KeyHistory {
         // Element 2i is the main revision. Element 2i + 1 has the record size in its upper half, and sub * 2, plus 1
         // for a tombstone, in its lower half.
         private final long[] changes;
-        private final long createRevision;
-        private final long version;
         private final int size;
-        private final int liveBytes;
 
         Many(long[][] chunks, long[] changes, int skipped, int size, int liveBytes, long createRevision, long version) {
-            this.liveBytes = liveBytes;
+            super(liveBytes, createRevision, version);
             this.chunks = chunks;
             this.skipped = skipped;
             this.changes = changes;
             this.size = size;
-            this.createRevision = createRevision;
-            this.version = version;
         }
 
         @Override
@@ -181,21 +166,6 @@ public abstract sealed class KeyHistory {
         @Override
         public boolean isTombstone(int position) {
             return (word(position, 1) & 1) != 0;
-        }
-
-        @Override
-        long createRevision() {
-            return createRevision;
-        }
-
-        @Override
-        long version() {
-            return version;
-        }
-
-        @Override
-        public int liveBytes() {
-            return liveBytes;
         }
 
         @Override
@@ -261,13 +231,19 @@ public abstract sealed class KeyHistory {
     public abstract boolean isTombstone(int position);
 
     /** Returns the create revision of the newest key-value, or 0 if the newest change is a tombstone. */
-    abstract long createRevision();
+    final long createRevision() {
+        return createRevision;
+    }
 
     /** Returns the version of the newest key-value, or 0 if the newest change is a tombstone. */
-    abstract long version();
+    final long version() {
+        return version;
+    }
 
     /** Returns the length of the key plus that of its newest value, or 0 if the newest change is a tombstone. */
-    public abstract int liveBytes();
+    public final int liveBytes() {
+        return liveBytes;
+    }
 
     abstract KeyHistory append(long newMain, long word, int newLiveBytes, long newCreateRevision, long newVersion);
 

@@ -79,8 +79,11 @@ public final class MvccStore {
     final CompactionQueue compactions;
     final OpenReads openReads;
     private final OperationCounters operations = new OperationCounters();
-    // Covers only bucket {@code key}, because the records of other buckets are few and small.
-    final RecordStats recordStats;
+    // These count the records of bucket `key` and the bytes of their keys and values. The other buckets are small.
+    private final AtomicLong addedRecords = new AtomicLong();
+    private final AtomicLong addedBytes = new AtomicLong();
+    final AtomicLong removedRecords = new AtomicLong();
+    final AtomicLong removedBytes = new AtomicLong();
     private final Object defragmentLock = new Object();
     private volatile long reclaimedBytes;
     // Monotonic.
@@ -100,17 +103,17 @@ public final class MvccStore {
             BufferedBackend backend,
             Environment environment,
             StoreLoader loaded,
-            LeaseAttachmentListener leaseListener,
-            long cacheBytes) {
+            LeaseAttachmentListener leaseListener) {
         this.backend = backend;
         this.environment = environment;
         this.index = loaded.index();
         this.listeners = loaded.listeners;
-        this.cache = new RecordCache(cacheBytes);
+        this.cache = new RecordCache(environment.memory().of(CACHE).limitBytes());
         this.records = new KeyValueReader(backend, cache);
         this.compactions = new CompactionQueue(backend);
         this.openReads = new OpenReads(environment.clock());
-        this.recordStats = new RecordStats(loaded.records(), loaded.recordBytes());
+        addedRecords.set(loaded.records());
+        addedBytes.set(loaded.recordBytes());
         // Only a defragmentation frees what earlier compactions and crashes have left in blob files.
         this.reclaimedBytes = -Math.max(0, backend.sizeBytes() - loaded.recordBytes());
         this.keyCount = index.liveKeys();
@@ -133,27 +136,12 @@ public final class MvccStore {
             Environment environment,
             LeaseAttachmentListener leaseListener,
             WriteListener... listeners) {
-        return load(
-                backend,
-                environment,
-                leaseListener,
-                environment.memory().of(CACHE).limitBytes(),
-                listeners);
-    }
-
-    /** Like {@link #load(BufferedBackend, Environment, LeaseAttachmentListener, WriteListener...)}, with the given cache size. */
-    public static MvccStore load(
-            BufferedBackend backend,
-            Environment environment,
-            LeaseAttachmentListener leaseListener,
-            long cacheBytes,
-            WriteListener... listeners) {
         var loader = new StoreLoader(
                 environment.memory().of(MemoryBudgets.Budget.STATE).limitBytes() / 4, List.of(listeners));
         long compacted = StoreLoader.decodeRevision(backend.get(Bucket.META, CompactionQueue.SCHEDULED));
         for (var listener : listeners) listener.onCompacted(compacted);
         backend.forEach(Bucket.KEY, loader::add);
-        return new MvccStore(backend, environment, loader, leaseListener, cacheBytes);
+        return new MvccStore(backend, environment, loader, leaseListener);
     }
 
     /** Returns the main revision of the last committed write, which is 1 in a new store (spec R-1). */
@@ -173,7 +161,7 @@ public final class MvccStore {
 
     /** Returns the number of revisions and tombstones that no compaction has deleted. */
     public long recordCount() {
-        return recordStats.added() - recordStats.removed();
+        return addedRecords.get() - removedRecords.get();
     }
 
     /** Estimates the heap used by the key index in bytes, including the capacity to delete every key. */
@@ -198,7 +186,7 @@ public final class MvccStore {
 
     /** Returns the total size of the records that were loaded or written since, in bytes. Monotonic. */
     public long writtenBytes() {
-        return recordStats.addedBytes();
+        return addedBytes.get();
     }
 
     /**
@@ -206,7 +194,8 @@ public final class MvccStore {
      * defragmentation.
      */
     public long sizeInUseBytes() {
-        return recordStats.bytes();
+        long gone = removedBytes.get();
+        return addedBytes.get() - gone;
     }
 
     /**
@@ -220,10 +209,10 @@ public final class MvccStore {
     public FlushedView flushedView() {
         // The order matters: records counted as removed before opening the view cannot be in it, and records in the
         // view are counted as added afterwards.
-        long removed = recordStats.removed();
-        long removedBytes = recordStats.removedBytes();
+        long removed = removedRecords.get();
+        long goneBytes = removedBytes.get();
         var view = backend.flushedView();
-        return new FlushedView(view, recordStats.added() - removed, recordStats.addedBytes() - removedBytes);
+        return new FlushedView(view, addedRecords.get() - removed, addedBytes.get() - goneBytes);
     }
 
     /** Returns the current key-value of a key, or null if it is absent. Blocking I/O. */
@@ -381,10 +370,11 @@ public final class MvccStore {
         return new WriteTxn(this);
     }
 
-    void finish(long newRevision, long addedKeys, long addedRecords, long addedBytes) {
+    void finish(long newRevision, long addedKeys, long newRecords, long newBytes) {
         writing = false;
         if (newRevision == revision) return;
-        recordStats.add(addedRecords, addedBytes);
+        addedRecords.addAndGet(newRecords);
+        addedBytes.addAndGet(newBytes);
         long keys = keyCount;
         keyCount = keys + addedKeys;
         revision = newRevision;
@@ -496,7 +486,7 @@ public final class MvccStore {
      */
     public void defragment(LongConsumer pause) {
         synchronized (defragmentLock) {
-            reclaimedBytes = recordStats.removedBytes();
+            reclaimedBytes = removedBytes.get();
             reclaimInChunks(pause);
         }
     }
@@ -517,7 +507,7 @@ public final class MvccStore {
      * loaded, that is estimated as all space beyond its key-values.
      */
     public long reclaimableBytes() {
-        return recordStats.removedBytes() - reclaimedBytes;
+        return removedBytes.get() - reclaimedBytes;
     }
 
     /** Returns how much space deleted records may take before the member defragments the store. By default there is no limit. */

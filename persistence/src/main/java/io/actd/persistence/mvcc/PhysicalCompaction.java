@@ -73,7 +73,8 @@ public final class PhysicalCompaction {
         }
         if (!removed.isEmpty()) {
             store.backend.writeThrough(removed);
-            store.recordStats.remove(removed.mutations().size(), removedBytes[0]);
+            store.removedRecords.addAndGet(removed.mutations().size());
+            store.removedBytes.addAndGet(removedBytes[0]);
             removedRecords += removed.mutations().size();
             store.environment.failpoints().hit("compaction-after-batch");
         }

@@ -92,7 +92,7 @@ final class SegmentList {
     /** Deletes the oldest first. A segment that cannot be deleted now is found again at the next start. */
     private void delete(List<Path> segments) {
         for (var path : segments) {
-            failpoints.hit(WalFailpoints.BEFORE_PURGE);
+            failpoints.hit("wal-before-purge");
             try (var file = disk.open(path)) {
                 if (!file.tryLock()) {
                     LOG.warn("{} is no longer needed but locked by another process", path);

@@ -122,7 +122,7 @@ final class SegmentPreallocator {
                 file.close();
                 throw e;
             }
-            failpoints.hit(WalFailpoints.AFTER_PREPARE);
+            failpoints.hit("wal-after-prepare-segment");
             return new Spare(path, file);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot make " + path + " ready: " + e.getMessage(), e);

@@ -1,5 +1,7 @@
 package io.actd.persistence.wal;
 
+import static com.google.protobuf.CodedOutputStream.computeUInt32SizeNoTag;
+
 import io.actd.persistence.environment.Disk.DiskFile;
 import io.actd.protocol.wal.ConfState;
 import io.actd.protocol.wal.Metadata;
@@ -78,7 +80,7 @@ final class SegmentWriter {
     /** Writes the checksum so far, the first record of a segment (spec FM-13). */
     void writeCrc() throws IOException {
         int value = crc.value();
-        int length = 3 + varintBytes(value & 0xFFFFFFFFL);
+        int length = 3 + computeUInt32SizeNoTag(value);
         writeFrameHeader(length, RecordFrame.CRC, value);
         pad(RecordFrame.padding(length));
     }
@@ -132,7 +134,7 @@ final class SegmentWriter {
         crc.update(rest, 0, rest.length);
         int dataBytes = prefixLength + rest.length;
         int value = crc.value();
-        int length = 4 + varintBytes(value & 0xFFFFFFFFL) + varintBytes(dataBytes) + dataBytes;
+        int length = 4 + computeUInt32SizeNoTag(value) + computeUInt32SizeNoTag(dataBytes) + dataBytes;
         writeFrameHeader(length, type, value);
         varint(buffer.put((byte) 0x1a), dataBytes);
         put(prefixBytes, prefixLength);
@@ -177,9 +179,5 @@ final class SegmentWriter {
             rest >>>= 7;
         }
         into.put((byte) rest);
-    }
-
-    private static int varintBytes(long value) {
-        return Math.max(1, (70 - Long.numberOfLeadingZeros(value)) / 7);
     }
 }

@@ -217,7 +217,7 @@ public final class Wal implements AutoCloseable {
     private void write(WalBatch batch) throws IOException {
         long start = environment.clock().nanoTime();
         long before = writer.positionBytes();
-        environment.failpoints().hit(WalFailpoints.BEFORE_WRITE);
+        environment.failpoints().hit("wal-before-write");
         for (var entry : batch.entries()) {
             Invariant.check(entry.index() <= lastIndex + 1, "wal-entries-without-gap", entry.index(), lastIndex);
             lastIndex = Math.max(entry.index(), snapshotIndex);
@@ -237,7 +237,7 @@ public final class Wal implements AutoCloseable {
         options.metrics().walWrite(environment.clock().nanoTime() - start);
         writtenBytes += writer.positionBytes() - before;
         options.metrics().walBytes(writer.positionBytes() - before);
-        environment.failpoints().hit(WalFailpoints.AFTER_WRITE);
+        environment.failpoints().hit("wal-after-write-before-sync");
     }
 
     private void writeSnapshot(@Nullable SnapshotMetadata snapshot) throws IOException {
@@ -259,15 +259,15 @@ public final class Wal implements AutoCloseable {
     private void sync() throws IOException {
         long start = environment.clock().nanoTime();
         options.metrics().walFsyncStarted();
-        environment.failpoints().hit(WalFailpoints.IN_SYNC);
+        environment.failpoints().hit("wal-in-sync");
         segments.tail().file().sync();
         syncs++;
         options.metrics().walFsync(environment.clock().nanoTime() - start);
-        environment.failpoints().hit(WalFailpoints.AFTER_SYNC);
+        environment.failpoints().hit("wal-after-sync");
     }
 
     private void onSnapshotWritten(SnapshotMetadata snapshot, long keepFromIndex) throws IOException {
-        environment.failpoints().hit(WalFailpoints.AFTER_SNAPSHOT);
+        environment.failpoints().hit("wal-after-mark");
         segments.release(snapshot.index(), keepFromIndex);
     }
 
@@ -278,7 +278,7 @@ public final class Wal implements AutoCloseable {
     private void rollOver() throws IOException {
         var failpoints = environment.failpoints();
         var old = segments.tail();
-        failpoints.hit(WalFailpoints.BEFORE_CUT_TRUNCATE);
+        failpoints.hit("wal-before-cut-truncate");
         old.file().truncate(writer.positionBytes());
         old.file().sync();
 
@@ -290,17 +290,17 @@ public final class Wal implements AutoCloseable {
         writeHeader(writer, metadata);
         if (!hardState.equals(HardState.ZERO)) writer.writeHardState(hardState);
         writer.flush();
-        failpoints.hit(WalFailpoints.AFTER_CUT_HEAD);
+        failpoints.hit("wal-after-cut-head-before-sync");
         spare.file().sync();
 
         var name = new SegmentName(old.name().sequence() + 1, lastIndex + 1);
         var path = directory.resolve(name.toString());
-        failpoints.hit(WalFailpoints.BEFORE_CUT_RENAME);
+        failpoints.hit("wal-before-cut-rename");
         environment.disk().rename(spare.path(), path);
-        failpoints.hit(WalFailpoints.AFTER_CUT_RENAME);
+        failpoints.hit("wal-after-cut-rename-before-dirsync");
         environment.disk().syncDirectory(directory);
         segments.add(new Segment(name, path, spare.file()));
-        failpoints.hit(WalFailpoints.AFTER_CUT);
+        failpoints.hit("wal-after-cut");
     }
 
     private static void createFiles(
@@ -322,9 +322,9 @@ public final class Wal implements AutoCloseable {
         }
         disk.syncDirectory(temporary);
         disk.delete(directory);
-        environment.failpoints().hit(WalFailpoints.BEFORE_CREATE_RENAME);
+        environment.failpoints().hit("wal-before-create-rename");
         disk.rename(temporary, directory);
-        environment.failpoints().hit(WalFailpoints.AFTER_CREATE_RENAME);
+        environment.failpoints().hit("wal-after-create-rename-before-dirsync");
         disk.syncDirectory(directory.resolveSibling("."));
     }
 

@@ -91,7 +91,7 @@ final class WalOpener {
             if (scanResult.torn() != null) repair(tail, scanResult.torn(), failpoints);
             prepareTail(tail, scanResult, options);
             rewrite(tail, scanResult.endBytes());
-            failpoints.hit(WalFailpoints.AFTER_WRITE_AGAIN);
+            failpoints.hit("wal-after-write-again-before-sync");
             makeDurable(tail);
             opened = true;
             return new Opened(recovery, segments, scanResult.endBytes(), crc.value());
@@ -202,9 +202,9 @@ final class WalOpener {
             to.sync();
         }
         disk.syncDirectory(directory);
-        failpoints.hit(WalFailpoints.BEFORE_REPAIR);
+        failpoints.hit("wal-before-repair-truncate");
         tail.file().truncate(torn.offset());
-        failpoints.hit(WalFailpoints.AFTER_REPAIR);
+        failpoints.hit("wal-after-repair-truncate-before-sync");
         tail.file().sync();
     }
 

@@ -10,6 +10,7 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.TestEnvironment;
 import io.actd.persistence.testkit.FailpointSchedule;
 import java.io.File;
 import java.io.IOException;
@@ -167,7 +168,8 @@ final class SplitBackendTest {
             var end = new WriteBatch();
             end.delete(Bucket.LEASE, new byte[] {-1, 1});
             backend.writeThrough(end);
-            MvccStore.load(backend, environment, (key, id) -> {}, 1000).defragment(nanos -> {});
+            MvccStore.load(backend, TestEnvironment.withCache(environment, 1000), (key, id) -> {})
+                    .defragment(nanos -> {});
             assertTrue(backend.sizeBytes() < 1 << 20, backend.sizeBytes() + " bytes");
         }
     }
@@ -180,7 +182,8 @@ final class SplitBackendTest {
                 record.put(Bucket.CLUSTER, new byte[] {(byte) start}, new byte[] {1});
                 backend.writeThrough(record);
                 assertTrue(backend.sizeBytes() < ETCD_EMPTY_BYTES, backend.sizeBytes() + " bytes");
-                MvccStore.load(backend, environment, (key, id) -> {}, 1000).defragment(nanos -> {});
+                MvccStore.load(backend, TestEnvironment.withCache(environment, 1000), (key, id) -> {})
+                        .defragment(nanos -> {});
                 assertTrue(backend.sizeBytes() < ETCD_EMPTY_BYTES, backend.sizeBytes() + " bytes");
             }
         }
@@ -227,7 +230,7 @@ final class SplitBackendTest {
             store.write(compaction, true);
         }
         try (var backend = new BufferedBackend(open(), failpoints)) {
-            var store = MvccStore.load(backend, environment, (key, id) -> {}, 1000);
+            var store = MvccStore.load(backend, TestEnvironment.withCache(environment, 1000), (key, id) -> {});
             assertTrue(store.reclaimableBytes() >= 100_000);
             store.defragment(nanos -> {});
             assertEquals(0, store.reclaimableBytes());

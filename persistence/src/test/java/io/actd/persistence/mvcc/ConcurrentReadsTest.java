@@ -41,7 +41,8 @@ final class ConcurrentReadsTest {
         var real = new Environment(Clock.system(), new SystemDisk(), new Random(1), new Failpoints());
         var delegate = BackendFactory.NATIVE.open(directory.resolve("db"), real);
         var backend = new BufferedBackend(delegate, new Failpoints());
-        var store = MvccStore.load(backend, TestEnvironment.of(new Failpoints()), (key, lease) -> {}, 100_000);
+        var store = MvccStore.load(
+                backend, TestEnvironment.withCache(TestEnvironment.of(new Failpoints()), 100_000), (key, lease) -> {});
         try (var threads = Executors.newCachedThreadPool()) {
             var tasks = new ArrayList<Future<Void>>();
             Callable<Void> engineWork = () -> flushAndCompact(store);

@@ -39,8 +39,8 @@ final class PagedRangeTest {
         }
     };
     private final BufferedBackend backend = new BufferedBackend(new MemoryBackend(), new Failpoints());
-    private final MvccStore store =
-            MvccStore.load(backend, TestEnvironment.of(new Failpoints(), clock), (key, lease) -> {}, 0);
+    private final MvccStore store = MvccStore.load(
+            backend, TestEnvironment.withCache(TestEnvironment.of(new Failpoints(), clock), 0), (key, lease) -> {});
 
     private void putAll(String value) {
         for (int i = 0; i < 10; i++) {

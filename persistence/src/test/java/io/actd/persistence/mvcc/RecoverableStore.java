@@ -42,7 +42,8 @@ final class RecoverableStore {
 
     private MvccStore load() {
         var keyValues = new HashMap<ByteString, Long>();
-        var loaded = MvccStore.load(backend, TestEnvironment.of(failpoints), keyValues::put, 20_000);
+        var loaded = MvccStore.load(
+                backend, TestEnvironment.withCache(TestEnvironment.of(failpoints), 20_000), keyValues::put);
         leasedKeys = keyValues;
         return loaded;
     }

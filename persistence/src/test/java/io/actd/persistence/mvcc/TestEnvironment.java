@@ -8,7 +8,7 @@ import java.lang.reflect.Proxy;
 import java.util.Random;
 
 /** An environment whose disk fails on any use, because the store must access files only through its backend. */
-final class TestEnvironment {
+public final class TestEnvironment {
     private TestEnvironment() {}
 
     static Environment of(Failpoints failpoints) {
@@ -21,5 +21,15 @@ final class TestEnvironment {
                     throw new AssertionError("the store used the disk: " + method);
                 });
         return new Environment(clock, noDisk, new Random(1), failpoints);
+    }
+
+    /** Returns a copy whose stores cache this many bytes of records. */
+    public static Environment withCache(Environment base, long bytes) {
+        return new Environment(
+                base.clock(),
+                base.disk(),
+                base.random(),
+                base.failpoints(),
+                base.memory().withLimit(MvccStore.CACHE, bytes));
     }
 }

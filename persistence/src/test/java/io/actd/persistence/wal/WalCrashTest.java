@@ -108,13 +108,13 @@ class WalCrashTest {
                 acknowledge(next);
             }
             pending = nextBatch();
-            fixture.failpoints.arm(WalFailpoints.AFTER_WRITE, name -> {
+            fixture.failpoints.arm("wal-after-write-before-sync", name -> {
                 throw new FailpointException(name); // crash with a batch in flight, so that there is something to tear
             });
             try {
                 wal.append(pending);
             } catch (FailpointException expected) {
-                fixture.failpoints.disarm(WalFailpoints.AFTER_WRITE);
+                fixture.failpoints.disarm("wal-after-write-before-sync");
             }
         }
 

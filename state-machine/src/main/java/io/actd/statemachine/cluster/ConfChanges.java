@@ -27,7 +27,7 @@ public final class ConfChanges {
         boolean learner = member.getIsLearner();
         var context = MemberJson.Context.add(member, learner ? maxLearners : 0);
         var type = learner ? ConfChange.Type.AddLearnerNode : ConfChange.Type.AddNode;
-        return encode(requestId, type, member.getID(), MemberJson.context(context));
+        return encode(requestId, type, context);
     }
 
     /**
@@ -36,30 +36,26 @@ public final class ConfChanges {
      * @param replacement a learner with the name and peer URLs of the lost member; its id is the id of its disk
      */
     public static byte[] replace(long requestId, long lost, Member replacement) {
-        var context = MemberJson.Context.replace(replacement, lost);
-        return encode(requestId, ConfChange.Type.AddLearnerNode, replacement.getID(), MemberJson.context(context));
+        return encode(requestId, ConfChange.Type.AddLearnerNode, MemberJson.Context.replace(replacement, lost));
     }
 
     /** Binds an added member to its first disk. The member participates only from then on. */
     public static byte[] bind(long requestId, long memberId, long disk) {
         var member = Member.newBuilder().setID(memberId).build();
-        var context = MemberJson.Context.bind(member, disk);
-        return encode(requestId, ConfChange.Type.UpdateNode, memberId, MemberJson.context(context));
+        return encode(requestId, ConfChange.Type.UpdateNode, MemberJson.Context.bind(member, disk));
     }
 
     /** Promotes a learner to a voter. */
     public static byte[] promote(long requestId, long memberId) {
         var member = Member.newBuilder().setID(memberId).build();
-        return encode(
-                requestId, ConfChange.Type.AddNode, memberId, MemberJson.context(MemberJson.Context.promote(member)));
+        return encode(requestId, ConfChange.Type.AddNode, MemberJson.Context.promote(member));
     }
 
     /** Changes the peer URLs of a member. */
     public static byte[] update(long requestId, long memberId, List<String> peerUrls) {
         var member =
                 Member.newBuilder().setID(memberId).addAllPeerURLs(peerUrls).build();
-        return encode(
-                requestId, ConfChange.Type.UpdateNode, memberId, MemberJson.context(MemberJson.Context.of(member)));
+        return encode(requestId, ConfChange.Type.UpdateNode, MemberJson.Context.of(member));
     }
 
     /** Removes a member permanently. */
@@ -69,8 +65,7 @@ public final class ConfChanges {
 
     /** Encodes the change of an extension. */
     public static byte[] automatic(long requestId, AutomaticChange change) {
-        return encode(
-                requestId, change.type(), change.member().getID(), MemberJson.context(MemberJson.Context.of(change)));
+        return encode(requestId, change.type(), MemberJson.Context.of(change));
     }
 
     /** Returns whether the entry was encoded by {@link #automatic}. */
@@ -105,6 +100,10 @@ public final class ConfChanges {
         return change.getContext().isEmpty()
                 ? 0
                 : MemberJson.context(change.getContext().toByteArray()).replaces();
+    }
+
+    private static byte[] encode(long requestId, ConfChange.Type type, MemberJson.Context context) {
+        return encode(requestId, type, context.member().getID(), MemberJson.context(context));
     }
 
     /** Every scalar is written, zero included (spec FM-3). */

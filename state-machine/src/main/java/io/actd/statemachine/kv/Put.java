@@ -28,11 +28,6 @@ public record Put(PutRequest request, PutOptions options) implements Command {
 
     private static final long KEY_HEAP_BYTES = 100;
 
-    /** Creates a put without options. */
-    public Put(PutRequest request) {
-        this(request, PutOptions.getDefaultInstance());
-    }
-
     @Override
     public Policy policy() {
         return KvWriter.policy(options, BlockedBy.ANY_ALARM);

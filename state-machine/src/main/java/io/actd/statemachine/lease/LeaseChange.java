@@ -2,7 +2,6 @@ package io.actd.statemachine.lease;
 
 /** A change that an applied command made to a lease, for the lessor's timers. */
 public sealed interface LeaseChange {
-    long leaseId();
 
     /** @param clientHash equal for the grants of one client; 0 if it is unknown */
     record Granted(long leaseId, long ttlSeconds, long grantId, int clientHash) implements LeaseChange {
@@ -13,7 +12,4 @@ public sealed interface LeaseChange {
     }
 
     record Revoked(long leaseId) implements LeaseChange {}
-
-    /** The leader recorded the remaining TTL (spec L-7). */
-    record Checkpointed(long leaseId, long remainingSeconds) implements LeaseChange {}
 }

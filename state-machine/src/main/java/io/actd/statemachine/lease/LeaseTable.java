@@ -170,7 +170,6 @@ public final class LeaseTable implements LeaseView {
     void checkpoint(long leaseId, long remainingSeconds) {
         var lease = Objects.requireNonNull(leases.get(leaseId));
         store(new LeaseInfo(leaseId, lease.ttlSeconds(), remainingSeconds, lease.grantId(), lease.ownerId()));
-        changes.add(new LeaseChange.Checkpointed(leaseId, remainingSeconds));
     }
 
     /** Removes a lease whose keys are already deleted. */

@@ -24,19 +24,12 @@ import java.util.Map;
  * <p>etcd 3.6 and later take the members from the bbolt file. Earlier versions take them from the v2 store in their last
  * Raft snapshot and from the WAL, and do not keep the bbolt file right. There, a promoted learner remains a learner
  * (etcd#19557), and a restore by etcdctl 3.4 keeps the members of the old cluster (etcd#20967).
+ *
+ * @param applied the members as of the last applied entry
+ * @param members the members as of the last committed entry, in ascending order of their unsigned IDs
  */
-public final class EtcdStore {
+public record EtcdStore(long appliedTerm, EtcdMembers applied, List<Member> members) {
     private static final ServerVersion FIRST_WITHOUT_V2_STORE = new ServerVersion(3, 6);
-
-    private final long appliedTerm;
-    private final EtcdMembers applied;
-    private final List<Member> committed;
-
-    private EtcdStore(long appliedTerm, EtcdMembers applied, List<Member> committed) {
-        this.appliedTerm = appliedTerm;
-        this.applied = applied;
-        this.committed = committed;
-    }
 
     /**
      * Reads the files of an etcd member without modifying them. Blocking I/O.
@@ -109,11 +102,6 @@ public final class EtcdStore {
         } catch (IOException e) {
             throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
         }
-    }
-
-    /** Returns the members as of the last committed entry, in ascending order of their unsigned IDs. */
-    public List<Member> members() {
-        return committed;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.actd.statemachine.snapshot;
 
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.mvcc.RevisionRecords;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -10,14 +11,9 @@ import org.jspecify.annotations.Nullable;
  * was verified.
  */
 final class SnapshotDecoder {
-    /** Receives the decoded content, in order. */
-    interface Sink {
-        void onHeader(SnapshotHeader decodedHeader);
 
-        void onRecord(Bucket bucket, byte[] key, byte[] value);
-    }
-
-    private final Sink sink;
+    private final SnapshotHeader expected;
+    private final RevisionRecords.BucketWriter sink;
     private final CRC32C crc = new CRC32C();
     /** The bytes between position and limit are not decoded yet. */
     private ByteBuffer pending = ByteBuffer.allocate(0);
@@ -26,7 +22,8 @@ final class SnapshotDecoder {
     private long recordCount;
     private boolean finished;
 
-    SnapshotDecoder(Sink sink) {
+    SnapshotDecoder(SnapshotHeader expected, RevisionRecords.BucketWriter sink) {
+        this.expected = expected;
         this.sink = sink;
     }
 
@@ -71,7 +68,8 @@ final class SnapshotDecoder {
         if (!pending.hasRemaining() || finished) return false;
         if (header == null) {
             header = SnapshotHeader.decode(pending);
-            if (header != null) sink.onHeader(header);
+            if (header != null && !header.equals(expected))
+                throw new CorruptSnapshotException("snapshot of " + header + " instead of " + expected);
             return header != null;
         }
         return pending.get(pending.position()) == SnapshotEncoder.TRAILER ? decodeTrailer() : decodeRecord();
@@ -101,7 +99,7 @@ final class SnapshotDecoder {
         var value = new byte[valueBytes];
         pending.get(key).get(value);
         recordCount++;
-        sink.onRecord(bucket, key, value);
+        sink.put(bucket, key, value);
         return true;
     }
 }

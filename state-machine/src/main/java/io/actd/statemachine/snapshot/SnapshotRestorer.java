@@ -19,8 +19,7 @@ public final class SnapshotRestorer implements AutoCloseable {
 
     private final Backend backend;
     private final Failpoints failpoints;
-    private final SnapshotHeader expected;
-    private final SnapshotDecoder decoder = new SnapshotDecoder(new BatchingSink());
+    private final SnapshotDecoder decoder;
     private WriteBatch batch = new WriteBatch();
     private final WriteBatch completion = new WriteBatch();
     private int batchBytes;
@@ -31,26 +30,17 @@ public final class SnapshotRestorer implements AutoCloseable {
     SnapshotRestorer(Backend backend, Failpoints failpoints, long clusterId, SnapshotMetadata metadata) {
         this.backend = backend;
         this.failpoints = failpoints;
-        this.expected = new SnapshotHeader(clusterId, metadata);
+        this.decoder = new SnapshotDecoder(new SnapshotHeader(clusterId, metadata), this::put);
     }
 
-    private final class BatchingSink implements SnapshotDecoder.Sink {
-        @Override
-        public void onHeader(SnapshotHeader header) {
-            if (!header.equals(expected))
-                throw new CorruptSnapshotException("snapshot of " + header + " instead of " + expected);
+    private void put(Bucket bucket, byte[] key, byte[] value) {
+        if (ConsistentIndex.isIndex(bucket, key)) {
+            completion.put(bucket, key, value);
+            return;
         }
-
-        @Override
-        public void onRecord(Bucket bucket, byte[] key, byte[] value) {
-            if (ConsistentIndex.isIndex(bucket, key)) {
-                completion.put(bucket, key, value);
-                return;
-            }
-            batch.put(bucket, key, value);
-            batchBytes += key.length + value.length;
-            if (batchBytes >= BATCH_BYTES) writeBatch();
-        }
+        batch.put(bucket, key, value);
+        batchBytes += key.length + value.length;
+        if (batchBytes >= BATCH_BYTES) writeBatch();
     }
 
     @SuppressWarnings("ThreadPriorityCheck") // only a courtesy to other threads; correctness does not depend on it
@@ -59,7 +49,7 @@ public final class SnapshotRestorer implements AutoCloseable {
         backend.write(batch, false);
         batch = new WriteBatch();
         batchBytes = 0;
-        failpoints.hit(SnapshotFailpoints.AFTER_BATCH);
+        failpoints.hit("copy-after-batch");
         Thread.yield();
     }
 
@@ -80,10 +70,10 @@ public final class SnapshotRestorer implements AutoCloseable {
     private void complete() {
         writeBatch();
         if (completion.isEmpty()) throw new CorruptSnapshotException("the snapshot has no consistent index");
-        failpoints.hit(SnapshotFailpoints.BEFORE_COMPLETE);
+        failpoints.hit("copy-before-complete");
         backend.write(completion, true);
         complete = true;
-        failpoints.hit(SnapshotFailpoints.AFTER_COMPLETE);
+        failpoints.hit("copy-after-complete");
     }
 
     /** Returns the open backend of the complete store. The caller must close it. */

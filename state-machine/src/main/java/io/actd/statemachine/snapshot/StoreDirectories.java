@@ -153,9 +153,9 @@ public final class StoreDirectories {
     public void delete(String name) {
         var directory = parent.resolve(name);
         try {
-            environment.failpoints().hit(SnapshotFailpoints.BEFORE_DELETE);
+            environment.failpoints().hit("store-before-delete");
             backendFactory.delete(directory, environment);
-            environment.failpoints().hit(SnapshotFailpoints.AFTER_DELETE);
+            environment.failpoints().hit("store-after-delete-before-dirsync");
             environment.disk().syncDirectory(parent);
         } catch (IOException e) {
             throw failed("delete", directory, e);

@@ -18,7 +18,6 @@ import io.actd.persistence.testkit.FailpointSchedule.FailpointException;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalBatch;
-import io.actd.persistence.wal.WalFailpoints;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.persistence.wal.WalOptions;
 import io.actd.raft.Entry;
@@ -57,8 +56,8 @@ class StoreDirectoriesTest {
 
     static List<String> failpoints() {
         var names = new ArrayList<>(SnapshotFailpoints.ALL);
-        names.addAll(List.of(WalFailpoints.BEFORE_WRITE, WalFailpoints.AFTER_WRITE, WalFailpoints.AFTER_SYNC));
-        names.add(WalFailpoints.AFTER_SNAPSHOT);
+        names.addAll(List.of("wal-before-write", "wal-after-write-before-sync", "wal-after-sync"));
+        names.add("wal-after-mark");
         return names;
     }
 

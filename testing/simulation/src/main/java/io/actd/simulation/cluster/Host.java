@@ -249,8 +249,8 @@ public final class Host {
     /** Gives the stopped host an empty disk, and configures it to join a cluster of these members with this id. */
     public void recommission(long id, List<Member> members) {
         if (isRunning()) throw new IllegalStateException(name + " is running");
-        config = config.rejoinAs(id, members);
-        flags = flags.rejoinAs(id, flags.initialMembers());
+        config = rejoinAs(config, id, members);
+        flags = rejoinAs(flags, id, flags.initialMembers());
         addedTo = members.stream()
                 .map(member ->
                         member.getID() == id ? member.toBuilder().setName(name).build() : member)
@@ -563,5 +563,10 @@ public final class Host {
         return queue.now() - disk.lastFailureNanos() <= MAX_EXIT_DELAY_NANOS
                 || reason.contains(DiskFaults.ERROR)
                 || reason.contains(SimulatedDisk.FULL);
+    }
+
+    private static MemberConfig rejoinAs(MemberConfig before, long id, List<Member> members) {
+        return before.withIdentity(
+                before.self().toBuilder().setID(id).build(), before.clusterId(), MemberConfig.Start.JOIN, members);
     }
 }

@@ -145,7 +145,8 @@ final class SimulatedGroup {
         if (!upToDate && !(behind && injectOnce(Flaw.LEADS_WITHOUT_COMMITTED_ENTRY))) return;
         long term = members.stream().mapToLong(member -> member.term).max().orElseThrow() + 1;
         vote(candidate, term, candidate.id);
-        invariants.onSent(raft(new Message.RequestVote(candidate.id, 0, term, candidate.last(), false, false)));
+        invariants.onSent(
+                raft(new Message.RequestVote(candidate.id, 0, term, candidate.last(), false, false, EntryId.ZERO)));
         for (var other : members) {
             if (other == candidate) continue;
             vote(other, term, candidate.id);
@@ -172,7 +173,7 @@ final class SimulatedGroup {
     }
 
     private void grant(Member member, long term, long candidate) {
-        invariants.onSent(raft(new Message.RequestVoteResponse(member.id, candidate, term, false, true)));
+        invariants.onSent(raft(new Message.RequestVoteResponse(member.id, candidate, term, false, true, EntryId.ZERO)));
     }
 
     // ---- the log
@@ -254,7 +255,7 @@ final class SimulatedGroup {
         if (state.votedFor() != 0 && injectOnce(Flaw.LOSES_ITS_VOTE)) state = new HardState(state.currentTerm(), 0, 0);
         recover(member, state);
         if (before > 1 && injectOnce(Flaw.GOES_BACK_TO_AN_OLD_TERM))
-            invariants.onSent(raft(new Message.RequestVoteResponse(member.id, 0, 0, false, false)));
+            invariants.onSent(raft(new Message.RequestVoteResponse(member.id, 0, 0, false, false, EntryId.ZERO)));
         if (member.servedIndex > 1 && injectOnce(Flaw.SERVES_AN_OLDER_STATE))
             report(member, status(member), member.servedIndex - 1);
     }
