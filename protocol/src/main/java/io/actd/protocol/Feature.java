@@ -17,7 +17,7 @@ public enum Feature {
     /**
      * Everything that actd 0.2.0 adds to etcd. Entries carry times, the minimum TTL and the learner limit, a lease records its
      * grant, and an added member is bound to its first disk. Earlier entries, including those of a WAL that etcd wrote, are
-     * applied as etcd does. No release has the levels 1 to 12, and this build refuses a store that has one of them.
+     * applied as etcd does. This build refuses a store with one of the levels 1 to 11, which no release has.
      */
     EXTENSIONS(13, "0.2.0");
 

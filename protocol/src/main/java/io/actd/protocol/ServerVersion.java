@@ -24,6 +24,12 @@ public record ServerVersion(int major, int minor, int level, String release) imp
     /** The version of this build. */
     public static final ServerVersion CURRENT = of(Feature.latest());
 
+    /**
+     * A managed cluster of 0.2.0 has this level until its leader has heard from all initial members. Its entries are applied like
+     * those of {@link Feature#EXTENSIONS}, and all its members have that feature.
+     */
+    private static final int PROVISIONAL_LEVEL = 12;
+
     private static final Pattern TEXT =
             Pattern.compile("(\\d{1,4})\\.(\\d{1,4})(?:\\.[^+]*)?(?:\\+(\\d{1,4})\\.actd-(.+)|\\+.*)?");
     private static final Comparator<ServerVersion> ORDER = Comparator.comparingInt(ServerVersion::major)
@@ -57,7 +63,7 @@ public record ServerVersion(int major, int minor, int level, String release) imp
 
     /** Whether a server of this version supports the feature. */
     public boolean has(Feature feature) {
-        return level >= feature.level();
+        return level >= feature.level() || (level == PROVISIONAL_LEVEL && feature == Feature.EXTENSIONS);
     }
 
     /** Returns whether this is the version of a build before actd 0.2.0, whose entries this build would apply differently. */

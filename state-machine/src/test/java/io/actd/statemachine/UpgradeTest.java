@@ -112,6 +112,19 @@ class UpgradeTest {
                 failure.getMessage());
     }
 
+    /** A managed cluster of 0.2.0 gets this version if one of its initial members is absent when the first leader decides. */
+    @Test
+    void provisionalClusterVersionOfTheFirstRelease_isAppliedAndLoadedWithAllItsFeatures() {
+        var machine = machine(9, 1, ServerVersion.CURRENT);
+        raise(machine, "3.7.0+12.actd-0.2.0");
+        assertEquals(5, machine.grant(1, 5).getTTL());
+        machine.crash();
+        assertTrue(machine.state().members().allows(Feature.EXTENSIONS));
+        // The stored text is hashed, so it must stay the same as on the members of 0.2.0.
+        assertEquals(
+                "3.7.0+12.actd-0.2.0", String.valueOf(machine.state().members().version()));
+    }
+
     /** If this fails, a member of that release would stop at an entry which the cluster allows. Add a feature for the new command or field. */
     @Test
     void featuresOfTheLastRelease_coverOnlyTheFieldsThatItKnows() {
