@@ -10,7 +10,4 @@ import java.util.List;
  * @param pendingFsyncMillis for how long the current sync of the WAL has been running; 0 if there is none
  * @param certificates the certificates that clients and peers depend on
  */
-public record NodeStatus(int connections, long pendingFsyncMillis, List<CertificateValidity> certificates) {
-    /** For a member that runs without a node, as in a test. */
-    public static final NodeStatus NONE = new NodeStatus(0, 0, List.of());
-}
+public record NodeStatus(int connections, long pendingFsyncMillis, List<CertificateValidity> certificates) {}

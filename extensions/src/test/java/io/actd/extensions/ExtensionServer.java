@@ -46,7 +46,7 @@ public final class ExtensionServer {
                 server.processor(),
                 false,
                 () -> true,
-                () -> NodeStatus.NONE);
+                () -> new NodeStatus(0, 0, List.of()));
         setup.opened(member);
         setup.serving(member);
         return server;

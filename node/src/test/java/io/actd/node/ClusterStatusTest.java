@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.node.config.Version;
+import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
@@ -117,7 +117,7 @@ class ClusterStatusTest {
         assertEquals(3, healthy.getMembersCount());
         for (var each : healthy.getMembersList()) {
             assertTrue(each.getReachable());
-            assertEquals(Version.ACTD, each.getVersion());
+            assertEquals(ServerVersion.ACTD, each.getVersion());
         }
         assertEquals(1, healthy.getKeys());
         assertTrue(healthy.getDbSizeQuota() > 0);

@@ -5,6 +5,8 @@ import io.actd.extensions.AutoJoin;
 import io.actd.extensions.Extension;
 import io.actd.extensions.Flags;
 import io.actd.extensions.MemberSetup;
+import io.actd.persistence.backend.Bucket;
+import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
@@ -15,22 +17,56 @@ import io.actd.protocol.extension.MembershipSetRequest;
 import io.actd.protocol.extension.MembershipSettings;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.cluster.ClusterChange;
+import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.StateExtension;
+import io.actd.statemachine.Table;
+import io.actd.statemachine.cluster.ClusterTable;
+import io.actd.statemachine.operation.Command;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Lets the leader manage the membership if the members run with {@code --voters}. */
-public final class ManagedExtension implements Extension {
+public final class ManagedExtension implements Extension, StateExtension {
+    static final Bucket BUCKET = Bucket.EXTENSION_14;
+
     private static final Logger log = LoggerFactory.getLogger(ManagedExtension.class);
 
     @Override
     public List<StateExtension> state() {
-        return List.of(new ManagedState());
+        return List.of(this);
+    }
+
+    @Override
+    public NamedBucket bucket() {
+        return new NamedBucket(
+                BUCKET,
+                "managed_membership",
+                NamedBucket.Content.MEMBERSHIP,
+                "managed membership: members are added and removed by hand");
+    }
+
+    @Override
+    public Table load(Source source) {
+        var cluster = ClusterTable.of(source.state());
+        var table = new ManagedTable(source.backend(), cluster);
+        cluster.setRules(table);
+        return table;
+    }
+
+    @Override
+    public @Nullable Command decode(InternalRaftRequest entry) {
+        return switch (entry.getCommandCase()) {
+            case MEMBERSHIP_SET -> new ManagedCommands.Configure(entry.getMembershipSet(), entry.getUnixMillis());
+            case MEMBER_DRAIN -> new ManagedCommands.Drain(entry.getMemberDrain(), entry.getUnixMillis());
+            case MANAGED_UPDATE -> new ManagedCommands.Update(entry.getManagedUpdate(), entry.getUnixMillis());
+            default -> null;
+        };
     }
 
     @Override

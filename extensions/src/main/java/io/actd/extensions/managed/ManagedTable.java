@@ -3,7 +3,6 @@ package io.actd.extensions.managed;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.membership.StatusExchange;
-import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.protocol.EtcdError;
@@ -39,7 +38,7 @@ public final class ManagedTable implements Table, ConfChangeRules {
     ManagedTable(BufferedBackend backend, ClusterTable cluster) {
         this.cluster = cluster;
         this.backend = backend;
-        var stored = backend.get(Bucket.EXTENSION_14, KEY);
+        var stored = backend.get(ManagedExtension.BUCKET, KEY);
         try {
             this.current =
                     stored == null ? ManagedMembership.getDefaultInstance() : ManagedMembership.parseFrom(stored);
@@ -164,7 +163,7 @@ public final class ManagedTable implements Table, ConfChangeRules {
         var next = current.toBuilder().setVersion(current.getVersion() + 1);
         change.accept(next);
         current = next.build();
-        backend.put(Bucket.EXTENSION_14, KEY, current.toByteArray());
+        backend.put(ManagedExtension.BUCKET, KEY, current.toByteArray());
     }
 
     /** Stores a change with the event that explains it. */
@@ -177,6 +176,6 @@ public final class ManagedTable implements Table, ConfChangeRules {
 
     void disable() {
         current = ManagedMembership.getDefaultInstance();
-        backend.delete(Bucket.EXTENSION_14, KEY);
+        backend.delete(ManagedExtension.BUCKET, KEY);
     }
 }

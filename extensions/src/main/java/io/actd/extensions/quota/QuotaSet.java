@@ -14,12 +14,12 @@ import io.actd.statemachine.operation.State;
 import java.util.stream.LongStream;
 
 /** Creates, replaces or removes the quota of a prefix or a role. A limit below the current usage is accepted. */
-public record QuotaSet(QuotaSetRequest request) implements Command {
+record QuotaSet(QuotaSetRequest request) implements Command {
     /** The number of quotas that a cluster may have. */
-    public static final int MAX_QUOTAS = 1000;
+    static final int MAX_QUOTAS = 1000;
 
     /** The length of the longest prefix or role name with a quota. */
-    public static final int MAX_PREFIX_BYTES = 256;
+    static final int MAX_PREFIX_BYTES = 256;
 
     @Override
     public Policy policy() {

@@ -41,7 +41,7 @@ public final class RegistryExtension implements Extension {
                 setup.flags().text("service-prefix"),
                 networks,
                 setup.environment(),
-                new CheckMeters(setup.metrics())));
+                setup.metrics()));
     }
 
     private static void startDns(DnsSettings settings, OpenedMember member, MemberSetup setup) throws IOException {
@@ -56,7 +56,7 @@ public final class RegistryExtension implements Extension {
                 LocalClient.of(member, setup),
                 setup.environment(),
                 serving,
-                new DnsMeters(setup.metrics()));
+                setup.metrics());
         CoordinatedShutdown.get(member.system()).addTask(CoordinatedShutdown.PhaseServiceStop(), "dns", () -> dns.stop()
                 .thenApply(stopped -> Done.getInstance()));
         // After a failure, the actor system may terminate without running that phase.

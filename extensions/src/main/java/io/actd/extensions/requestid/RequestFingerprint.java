@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param id the hash of the ID, which must be unique only among those of one user and one millisecond
  * @param request the hash of the request, which detects an ID that is used for another one
  */
-public record RequestFingerprint(long unixMillis, long id, long request) {
+record RequestFingerprint(long unixMillis, long id, long request) {
     private static final int BYTES = 3 * Long.BYTES;
 
     /**
@@ -25,7 +25,7 @@ public record RequestFingerprint(long unixMillis, long id, long request) {
      *
      * @param command the request as the client sent it, without the values that a member chooses
      */
-    public static RequestFingerprint of(RequestId id, Command command) {
+    static RequestFingerprint of(RequestId id, Command command) {
         var request = InternalRaftRequest.newBuilder();
         command.encode(request);
         return new RequestFingerprint(
@@ -42,7 +42,7 @@ public record RequestFingerprint(long unixMillis, long id, long request) {
     }
 
     /** Returns the value of the command's field: 24 bytes. */
-    public ByteString toBytes() {
+    ByteString toBytes() {
         return ByteString.copyFrom(ByteBuffer.allocate(BYTES)
                 .putLong(unixMillis)
                 .putLong(id)

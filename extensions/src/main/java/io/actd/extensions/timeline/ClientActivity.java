@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Reports the busiest clients and the slowest requests of a member. It waits in no queue, and needs no quorum. */
-public record ClientActivity(ClientActivityRequest request, Timeline timeline) implements Procedure {
+record ClientActivity(ClientActivityRequest request, Timeline timeline) implements Procedure {
 
     @Override
     public Policy policy() {

@@ -17,8 +17,6 @@ final class ClientCounters {
     private final LongAdder queueNanos = new LongAdder();
     private final LongAdder busyNanos = new LongAdder();
 
-    ClientCounters() {}
-
     /** Counts a request message of this protobuf size. */
     void addRequest(long bytes) {
         requests.increment();

@@ -2,7 +2,11 @@ package io.actd.extensions.timeline;
 
 import io.actd.protocol.extension.ClientActivityResponse;
 import io.actd.protocol.extension.SlowRequest;
+import io.actd.requests.Call;
+import io.actd.requests.CallListener;
+import io.actd.requests.RpcMethod;
 import io.actd.requests.scheduler.Client;
+import io.actd.requests.scheduler.Flow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,7 +20,7 @@ import java.util.stream.Stream;
  * The busiest clients of the last 10 to 20 seconds, and the slowest requests of the last one to two minutes. Its memory is bounded,
  * however many clients there are. Times are readings of {@link #nanoTime}. Thread-safe.
  */
-final class RecentActivity {
+final class RecentActivity implements CallListener {
     private static final int MAX_NAME_CHARS = 128;
     private static final int MAX_CLIENTS = 100;
 
@@ -29,6 +33,19 @@ final class RecentActivity {
         this.clock = clock;
         clients = new TumblingWindows<>(Duration.ofSeconds(10), nanoTime(), BusiestClients::new);
         slowest = new TumblingWindows<>(Duration.ofMinutes(1), nanoTime(), SlowestRequests::new);
+    }
+
+    @Override
+    public Observer onBegin(RpcMethod<?> method, Call call) {
+        return new CallMeter(this, method, call);
+    }
+
+    @Override
+    public void onUnserved(Flow flow, long queuedNanos, boolean rejected) {
+        var client = of(flow.client(), nanoTime());
+        client.addRequest(0);
+        client.addResponse(0, queuedNanos, 0);
+        if (rejected) client.addRejection();
     }
 
     /** Reads the clock. */

@@ -13,7 +13,7 @@ public final class TimelineExtension implements Extension {
         var timeline = new Timeline(activity);
         setup.provide(Timeline.class, timeline);
         setup.addMemberListener(timeline::onEvent);
-        setup.addCallListener(new ActivityListener(activity));
+        setup.addCallListener(activity);
         new ActivityGauges(setup.metrics(), activity).register();
         setup.addMethod(RpcMethod.of(
                         "ClientActivity",

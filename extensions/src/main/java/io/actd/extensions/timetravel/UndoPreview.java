@@ -23,7 +23,7 @@ import java.util.List;
  *
  * @param deadlineNanos the planning of steps stops at this {@code Clock.clientNanoTime}; 0 for never
  */
-public record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, DelegatingOperation {
+record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, DelegatingOperation {
     // A step stays well below the limits of an undo, so that other writes wait only briefly for it.
     static final int STEP_KEYS = 10_000;
     private static final long STEP_BYTES = 16 << 20;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class ManagedCommandsTest {
     @AutoClose
     private final StateMachineFixture machine =
-            new StateMachineFixture(StateMachineFixture.OPTIONS.with(List.of(new ManagedState())));
+            new StateMachineFixture(StateMachineFixture.OPTIONS.with(List.of(new ManagedExtension())));
 
     @BeforeEach
     void bootstrap() {

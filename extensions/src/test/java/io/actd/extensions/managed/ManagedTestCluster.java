@@ -14,7 +14,7 @@ final class ManagedTestCluster {
 
     static TestCluster start(Path dir, MembershipSettings settings, boolean strict, CorruptionCheckSettings checks) {
         var extensions = new MemberExtensions(
-                List.of(new ManagedState()), List.of(), new ManagedController(settings, event -> {}));
+                List.of(new ManagedExtension()), List.of(), new ManagedController(settings, event -> {}));
         var cluster = TestCluster.withExtensions(
                 dir, new MemberConfig.Reconfiguration(strict, 1, true, ""), checks, extensions);
         cluster.awaitAll("managed", member -> ManagedTable.of(member.api()).isEnabled());

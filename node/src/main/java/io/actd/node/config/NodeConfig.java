@@ -28,7 +28,7 @@ import java.util.Set;
  * The configuration of a member, built from flags that {@link ConfigValidator} has accepted.
  *
  * @param member the settings of Raft and the store, without the IDs, which {@link #restarted} or {@link #accepted} adds
- * @param flags the values that the extensions read
+ * @param flags the values that the extensions and the tracer read
  * @param backend the storage engine; if empty, the engine that created the store, or the best available one for a new store
  */
 public record NodeConfig(
@@ -96,14 +96,12 @@ public record NodeConfig(
             AuthSettings auth) {}
 
     /**
-     * The settings of metrics, tracing and slow-operation warnings (spec OP-105).
+     * The settings of metrics and slow-operation warnings (spec OP-105).
      *
      * @param slowApply applying a command is logged if it takes longer
      * @param slowUnaryRequest a unary call is logged if it takes longer from arrival to response
-     * @param tracing empty if tracing is disabled
      */
-    public record Observability(
-            Duration slowApply, Duration slowUnaryRequest, Optional<TracingFlags> tracing, boolean extensiveMetrics) {}
+    public record Observability(Duration slowApply, Duration slowUnaryRequest, boolean extensiveMetrics) {}
 
     /** Returns a copy with the initial members that discovery found. */
     public NodeConfig withInitialMembers(Map<String, List<Url>> initialMembers) {

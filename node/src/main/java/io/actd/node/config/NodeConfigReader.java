@@ -132,7 +132,6 @@ record NodeConfigReader(FlagValues flags) {
         return new Observability(
                 flags.duration("warning-apply-duration"),
                 orDefault(flags.duration("warning-unary-request-duration"), DEFAULT_SLOW_REQUEST),
-                TracingFlags.of(flags),
                 flags.text("metrics").equals("extensive"));
     }
 

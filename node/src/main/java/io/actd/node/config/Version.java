@@ -3,16 +3,8 @@ package io.actd.node.config;
 import io.actd.protocol.ServerVersion;
 import java.util.Locale;
 
-/** The versions that the server reports. */
+/** Describes this build and its platform. */
 public final class Version {
-    /**
-     * The etcd version that actd is compatible with, as reported by Status, {@code /version} and the cluster version.
-     */
-    public static final String ETCD = ServerVersion.ETCD;
-
-    /** The version of actd. */
-    public static final String ACTD = ServerVersion.ACTD;
-
     private Version() {}
 
     /**
@@ -26,7 +18,8 @@ public final class Version {
                 Go Version: java%s
                 Go OS/Arch: %s
                 actd Version: %s
-                """.formatted(ETCD, ACTD, Runtime.version().feature(), platform(), ACTD);
+                """.formatted(
+                ServerVersion.ETCD, ServerVersion.ACTD, Runtime.version().feature(), platform(), ServerVersion.ACTD);
     }
 
     /** Returns the platform in Go's notation, e.g. {@code linux/amd64}. */

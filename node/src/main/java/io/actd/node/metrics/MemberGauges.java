@@ -4,9 +4,9 @@ import io.actd.actors.member.MemberApi;
 import io.actd.grpc.metrics.HistogramBuckets;
 import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.config.Version;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.persistence.mvcc.OperationCounters;
+import io.actd.protocol.ServerVersion;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.DoubleSupplier;
@@ -28,7 +28,7 @@ final class MemberGauges {
                 "etcd_server_version",
                 "The etcd version that this server is compatible with.",
                 "server_version",
-                Version.ETCD);
+                ServerVersion.ETCD);
         var gates =
                 registry.gauges("etcd_server_feature_enabled", "Whether the feature gate is enabled.", "name", "stage");
         config.gates()

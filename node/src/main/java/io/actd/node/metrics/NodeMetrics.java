@@ -29,9 +29,7 @@ public final class NodeMetrics {
     /** Registers all metrics, and starts the span exporter if tracing is enabled. */
     public NodeMetrics(NodeConfig config) {
         // The OpenTelemetry SDK is loaded only if tracing is enabled.
-        tracing = config.observability().tracing().isPresent()
-                ? new Tracing(config.observability().tracing().get())
-                : null;
+        tracing = config.flags().bool("enable-distributed-tracing") ? new Tracing(config.flags()) : null;
         var defrags = new DefragMeters(registry);
         member = new MemberMeters(registry, defrags, config.observability().slowApply(), tracing);
         peers = new PeerMeters(registry);

@@ -6,15 +6,17 @@ import io.actd.actors.peer.PeerConfig;
 import io.actd.actors.peer.PekkoCluster;
 import io.actd.extensions.Url;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.config.Version;
 import io.actd.node.dispatch.ActorSystems;
 import io.actd.node.tls.PeerTls;
+import io.actd.protocol.ServerVersion;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -30,6 +32,11 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
  */
 record ActorSystemFactory(
         NodeConfig config, HostProcess host, PeerTls tls, Supplier<CompletionStage<Boolean>> readiness) {
+    /** The name of every member's actor system, which is part of its address. */
+    private static final String SYSTEM_NAME = "actd";
+
+    private static final String DEFAULT_PEER_URL = "http://localhost:2380";
+
     /** Gossip needs few threads, and only the timer resolution of {@code pekko.cluster.scheduler}. */
     private static final Config CLUSTER_THREADS = ConfigFactory.parseMap(Map.of(
             "pekko.actor.default-dispatcher.thread-pool-executor.fixed-pool-size", 2,
@@ -38,15 +45,28 @@ record ActorSystemFactory(
 
     /** Returns the member's Pekko Cluster, which has not started. */
     PekkoCluster cluster() {
-        var urls = ComponentSettings.arteryUrls(config);
+        var urls = arteryUrls();
         boolean onlyTls = config.urls().peers().stream().allMatch(Url::secure);
         return new PekkoCluster(PeerConfig.arteryUrl(urls, onlyTls), () -> clusterSystem(urls, onlyTls), host.clock());
+    }
+
+    /**
+     * Returns the URLs at which peers probably reach this process, best first. The actor system needs an address before
+     * the membership is loaded, and a restart may lack {@code --initial-advertise-peer-urls}.
+     */
+    private List<String> arteryUrls() {
+        var advertised = config.urls().advertisedPeers().stream()
+                .filter(url -> !url.text().equals(DEFAULT_PEER_URL));
+        var listened = config.urls().peers().stream()
+                .filter(url -> !url.host().matches("[0.:]*"))
+                .sorted(Comparator.comparing(url -> url.host().matches("localhost|127\\..*|::1")));
+        return Stream.concat(advertised, listened).map(Url::text).toList();
     }
 
     private ActorSystem<?> clusterSystem(List<String> urls, boolean onlyTls) throws IOException {
         var peers = CLUSTER_THREADS
                 .withFallback(
-                        PeerConfig.attributes(config.member().reconfiguration().zone(), Version.ACTD))
+                        PeerConfig.attributes(config.member().reconfiguration().zone(), ServerVersion.ACTD))
                 .withFallback(PeerConfig.of(PortCheck.freeOnLoopback(), urls, onlyTls));
         return create(
                 Behaviors.empty(),
@@ -55,12 +75,17 @@ record ActorSystemFactory(
 
     /** @param peers from {@link PeerConfig} */
     <T> ActorSystem<T> create(Behavior<T> guardian, Config peers) {
-        return ActorSystems.create(guardian, ComponentSettings.SYSTEM_NAME, setup(peers));
+        return ActorSystems.create(guardian, SYSTEM_NAME, setup(peers));
     }
 
     private ActorSystemSetup setup(Config peers) {
         var classes = host.classLoader().orElseGet(ActorSystemFactory.class::getClassLoader);
-        var settings = ComponentSettings.system(peers, host.overrides(), classes);
+        // With a class loader other than Pekko's, every reference.conf would be parsed twice.
+        var settings = host.overrides()
+                .withFallback(peers)
+                .withFallback(ConfigFactory.parseResources(ActorSystemFactory.class, "actd.conf"))
+                .withFallback(ConfigFactory.defaultReference(classes))
+                .resolve();
         var setup = ActorSystemSetup.create(
                 BootstrapSetup.create(Optional.of(classes), Optional.of(settings), Optional.empty()));
         setup = setup.withSetup(SSLEngineProviderSetup.create(system -> tls.forArtery()));

@@ -17,6 +17,7 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.ServerVersion;
 import io.actd.requests.LimitReporter;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.memory.ClientMemory;
@@ -86,7 +87,15 @@ final class Listeners {
         this.config = config;
         this.metrics = metrics;
         this.security = security;
-        this.apiConfig = ComponentSettings.api(config, security, extensions);
+        this.apiConfig = new ApiConfig(
+                ServerVersion.ETCD,
+                config.member().electionTimeout(),
+                config.api().requests(),
+                config.api().connections(),
+                config.api().httpAccess(),
+                config.api().features(),
+                security.auth(),
+                extensions);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.actd.extensions.Url;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
 import io.actd.persistence.identity.MemberIds;
+import io.actd.protocol.ServerVersion;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,8 +21,8 @@ final class StartupLog {
         var id = MemberIds.hex(self.getID());
         var cluster = MemberIds.hex(started.clusterId());
         log.atInfo()
-                .addKeyValue("etcd-version", Version.ETCD)
-                .addKeyValue("actd-version", Version.ACTD)
+                .addKeyValue("etcd-version", ServerVersion.ETCD)
+                .addKeyValue("actd-version", ServerVersion.ACTD)
                 .addKeyValue("go-version", "java" + Runtime.version())
                 .addKeyValue("go-arch", Version.platform())
                 .addKeyValue("max-cpu-set", Runtime.getRuntime().availableProcessors())
@@ -48,7 +49,7 @@ final class StartupLog {
                 .log(restart ? "restarting local member" : "starting local member");
         log.atInfo()
                 .addKeyValue("local-member-id", id)
-                .addKeyValue("local-server-version", Version.ETCD)
+                .addKeyValue("local-server-version", ServerVersion.ETCD)
                 .addKeyValue("cluster-id", cluster)
                 .addKeyValue("cluster-version", "to_be_decided")
                 .log("starting etcd server");

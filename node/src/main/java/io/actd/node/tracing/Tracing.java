@@ -1,6 +1,6 @@
 package io.actd.node.tracing;
 
-import io.actd.node.config.TracingFlags;
+import io.actd.extensions.Flags;
 import io.actd.requests.RequestMetrics.Trace;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.SpanKind;
@@ -44,15 +44,16 @@ public final class Tracing implements AutoCloseable {
     private final Map<Long, CallTrace> inFlight = new ConcurrentHashMap<>();
 
     /** Starts the exporter. The collector need not be reachable. */
-    public Tracing(TracingFlags flags) {
-        var resource = Attributes.builder().put("service.name", flags.serviceName());
-        if (!flags.instanceId().isEmpty()) resource.put("service.instance.id", flags.instanceId());
+    public Tracing(Flags flags) {
+        var resource = Attributes.builder().put("service.name", flags.text("distributed-tracing-service-name"));
+        flags.optional("distributed-tracing-instance-id").ifPresent(id -> resource.put("service.instance.id", id));
+        double ratio = flags.number("distributed-tracing-sampling-rate") / MILLION;
         var exporter = OtlpGrpcSpanExporter.builder()
-                .setEndpoint("http://" + flags.address())
+                .setEndpoint("http://" + flags.text("distributed-tracing-address"))
                 .build();
         this.provider = SdkTracerProvider.builder()
                 .setResource(Resource.getDefault().merge(Resource.create(resource.build())))
-                .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(flags.samplesPerMillion() / MILLION)))
+                .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(ratio)))
                 .addSpanProcessor(BatchSpanProcessor.builder(exporter)
                         .setScheduleDelay(EXPORT_INTERVAL)
                         .build())

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.extensions.registry.dns.CountingMetrics;
 import io.actd.extensions.registry.dns.DnsServer;
 import io.actd.extensions.registry.dns.DnsSettings;
+import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
@@ -23,6 +23,7 @@ import io.actd.protocol.extension.Quota;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -112,7 +113,7 @@ class DnsServerTest {
         var budgets = MemoryBudgets.ofHeap(0).withLimit(DnsServer.MEMORY, 10_000);
         var environment = new Environment(Clock.system(), new SystemDisk(), new Random(), new Failpoints(), budgets);
         var memory = budgets.of(DnsServer.MEMORY);
-        var metrics = new CountingMetrics();
+        var metrics = new MetricRegistry();
         var address = new InetSocketAddress("127.0.0.1", Ports.free());
         var settings = new DnsSettings(
                 List.of(address), List.of(), "z", Duration.ZERO, "/full/", Optional.empty(), 512, List.of());
@@ -121,7 +122,7 @@ class DnsServerTest {
         var server = new DnsServer(settings, "localhost", member.local(), environment, () -> true, metrics);
         try {
             assertTrue(memory.usedBytes() > 5000 && memory.usedBytes() <= 10_000);
-            assertTrue(metrics.counts.contains("memory") && !published.getAsBoolean());
+            assertTrue(skippedForMemory(metrics) && !published.getAsBoolean());
 
             member.deletePrefix("/full/a/");
 
@@ -131,6 +132,11 @@ class DnsServerTest {
         }
     }
 
+    private static boolean skippedForMemory(MetricRegistry metrics) {
+        return metrics.read("actd_dns_skipped_keys_total", CounterDataPointSnapshot.class)
+                .anyMatch(series -> "memory".equals(series.getLabels().get("reason")));
+    }
+
     @Test
     void startBeyondTheMemoryBudget_keepsTheOldestKeys() throws IOException {
         member.put("/aged/web/0", "{\"Addr\":\"10.0.1.0:80\"}", 0);
@@ -138,13 +144,13 @@ class DnsServerTest {
         member.put("/aged/web/0", "{\"Addr\":\"10.0.1.1:80\"}", 0);
         var budgets = MemoryBudgets.ofHeap(0).withLimit(DnsServer.MEMORY, 10_000);
         var environment = new Environment(Clock.system(), new SystemDisk(), new Random(), new Failpoints(), budgets);
-        var metrics = new CountingMetrics();
+        var metrics = new MetricRegistry();
         var address = new InetSocketAddress("127.0.0.1", Ports.free());
         var settings = new DnsSettings(
                 List.of(address), List.of(), "z", Duration.ZERO, "/aged/", Optional.empty(), 512, List.of());
         var server = new DnsServer(settings, "localhost", member.local(), environment, () -> true, metrics);
         try {
-            assertTrue(metrics.counts.contains("memory"));
+            assertTrue(skippedForMemory(metrics));
             assertEquals(List.of("10.0.1.1"), answers(DnsMember.query(address, "web.z", Type.A)));
         } finally {
             server.stop().join();
@@ -164,7 +170,7 @@ class DnsServerTest {
         Predicate<String> published = service ->
                 DnsMember.query(address, "x.x." + service + ".z", Type.A).getRcode() == Rcode.NOERROR;
         var server =
-                new DnsServer(settings, "localhost", member.local(), environment, () -> true, new CountingMetrics());
+                new DnsServer(settings, "localhost", member.local(), environment, () -> true, new MetricRegistry());
         try {
             assertFalse(published.test("a"), "without quotas, older keys displace it");
 

@@ -45,7 +45,7 @@ final class DnsPorts {
     private static final int UDP_RECEIVE_BUFFER_BYTES = 1 << 20;
 
     private final Responder responder;
-    private final DnsMetrics metrics;
+    private final DnsMeters metrics;
     private final int maxConnections;
     private final Duration idleTimeout;
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
@@ -61,7 +61,7 @@ final class DnsPorts {
      * @param maxConnections a further connection closes the least recently used one, so idle clients cannot block others
      * @param idleTimeout closes a connection that has not accepted a response for this long
      */
-    DnsPorts(Responder responder, DnsMetrics metrics, int maxConnections, Duration idleTimeout) {
+    DnsPorts(Responder responder, DnsMeters metrics, int maxConnections, Duration idleTimeout) {
         this.responder = responder;
         this.metrics = metrics;
         this.maxConnections = maxConnections;

@@ -3,6 +3,7 @@ package io.actd.extensions.registry.dns;
 import com.google.protobuf.ByteString;
 import io.actd.extensions.registry.client.ListWatch;
 import io.actd.extensions.registry.client.LocalClient;
+import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.naming.InstanceKey;
@@ -49,8 +50,9 @@ public final class DnsServer {
             LocalClient client,
             Environment environment,
             BooleanSupplier serving,
-            DnsMetrics metrics)
+            MetricRegistry registry)
             throws IOException {
+        var metrics = new DnsMeters(registry);
         var origin = Name.fromString(settings.domain(), Name.root);
         var parser = new RecordParser(origin, settings.ttl().toSeconds());
         var parsers = parsers(settings, parser);

@@ -33,10 +33,10 @@ final class Responder {
     private final int maxUdpBytes;
     private final HostResolver hosts;
     private final Supplier<@Nullable Zone> zones;
-    private final DnsMetrics metrics;
+    private final DnsMeters metrics;
 
     /** @param zones supplies the current zone, or null while queries must fail */
-    Responder(Name origin, int maxUdpBytes, HostResolver hosts, Supplier<@Nullable Zone> zones, DnsMetrics metrics) {
+    Responder(Name origin, int maxUdpBytes, HostResolver hosts, Supplier<@Nullable Zone> zones, DnsMeters metrics) {
         this.origin = origin;
         this.maxUdpBytes = maxUdpBytes;
         this.hosts = hosts;

@@ -29,7 +29,7 @@ final class ZoneUpdater {
     private final Map<ByteString, Parser> parsers;
     private final Supplier<Zone> emptyZone;
     private final MemoryBudgets.Pool memory;
-    private final DnsMetrics metrics;
+    private final DnsMeters metrics;
     private final RateLimitedLogger warnings;
     private volatile Tenants tenants = new Tenants(List.of());
     private volatile Zone updated;
@@ -37,8 +37,7 @@ final class ZoneUpdater {
     private volatile boolean incomplete;
 
     /** @param parsers by prefix */
-    ZoneUpdater(
-            Map<ByteString, Parser> parsers, Supplier<Zone> emptyZone, Environment environment, DnsMetrics metrics) {
+    ZoneUpdater(Map<ByteString, Parser> parsers, Supplier<Zone> emptyZone, Environment environment, DnsMeters metrics) {
         this.parsers = parsers;
         this.emptyZone = emptyZone;
         this.memory = environment.memory().of(DnsServer.MEMORY);

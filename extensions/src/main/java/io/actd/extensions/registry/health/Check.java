@@ -33,7 +33,7 @@ final class Check {
             @Nullable Throwable failure) implements Event {}
 
     /** What all checks of a member share. */
-    record Dependencies(Prober prober, Clock clock, CheckMetrics metrics, RateLimitedLogger warnings) {}
+    record Dependencies(Prober prober, Clock clock, CheckMeters metrics, RateLimitedLogger warnings) {}
 
     /** How often an invalid check repeats a failed write, and the longest delay of the first probe under a new leader. */
     private static final Duration PAUSE = Duration.ofSeconds(5);

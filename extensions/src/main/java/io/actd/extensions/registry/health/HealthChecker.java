@@ -7,6 +7,7 @@ import io.actd.extensions.registry.client.FairShares;
 import io.actd.extensions.registry.client.ListWatch;
 import io.actd.extensions.registry.client.LocalClient;
 import io.actd.extensions.registry.client.Tenants;
+import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.persistence.environment.Environment;
 import io.actd.protocol.mvcc.KeyValue;
 import java.time.Duration;
@@ -99,13 +100,13 @@ public final class HealthChecker {
             String servicePrefix,
             List<Network> allowed,
             Environment environment,
-            CheckMetrics metrics) {
+            MetricRegistry metrics) {
         var system = client.system();
         var prober = new Prober(allowed);
         system.getWhenTerminated().thenRun(prober::close);
         var clock = environment.clock();
         var warnings = new RateLimitedLogger(LoggerFactory.getLogger(HealthChecker.class), clock);
-        var dependencies = new Check.Dependencies(prober, clock, metrics, warnings);
+        var dependencies = new Check.Dependencies(prober, clock, new CheckMeters(metrics), warnings);
         var prefix = ByteString.copyFromUtf8(servicePrefix);
         Behavior<Command> behavior = Behaviors.setup(context -> Behaviors.withTimers(
                 timers -> new HealthChecker(context.getSelf(), timers, client, prefix, dependencies).behavior()));

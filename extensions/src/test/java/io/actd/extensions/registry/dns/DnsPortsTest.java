@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.persistence.environment.Clock;
 import io.actd.testkit.Ports;
 import java.io.ByteArrayOutputStream;
@@ -29,7 +30,7 @@ class DnsPortsTest {
     private final List<AutoCloseable> opened = new ArrayList<>();
 
     private DnsPorts listen(Duration idleTimeout) throws IOException {
-        var metrics = new CountingMetrics();
+        var metrics = new DnsMeters(new MetricRegistry());
         var hosts = new HostResolver(List.of(), Duration.ZERO, Clock.system());
         var ports = new DnsPorts(new Responder(Name.root, 512, hosts, () -> null, metrics), metrics, 2, idleTimeout);
         opened.add(() -> ports.close().join());

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.extensions.registry.client.Tenants;
 import io.actd.extensions.registry.dns.Zone.Change;
 import io.actd.extensions.registry.dns.Zone.Owner;
+import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.persistence.environment.Clock;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,7 +44,8 @@ class ResponderTest {
     private final RecordParser parser = new RecordParser(ORIGIN, 5);
     private final Zone zone = new Zone(ORIGIN, parser.apex("10.9.9.9"));
     private final HostResolver hosts = new HostResolver(List.of(), Duration.ZERO, Clock.system());
-    private final Responder responder = new Responder(ORIGIN, 1232, hosts, () -> zone, new CountingMetrics());
+    private final Responder responder =
+            new Responder(ORIGIN, 1232, hosts, () -> zone, new DnsMeters(new MetricRegistry()));
 
     private byte @Nullable [] respond(byte[] packet, boolean udp) {
         var response = new CompletableFuture<byte[]>();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.extensions.registry.client.Tenants;
+import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.naming.InstanceValue;
 import java.io.IOException;
@@ -39,7 +40,7 @@ final class SampleZone {
             MAX_UDP_BYTES,
             new HostResolver(List.of(), Duration.ZERO, Clock.system()),
             () -> zone,
-            new CountingMetrics());
+            new DnsMeters(new MetricRegistry()));
 
     SampleZone() {
         for (var record : RECORDS) publish(record, parse(record));

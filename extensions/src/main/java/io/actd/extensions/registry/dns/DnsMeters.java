@@ -1,12 +1,11 @@
-package io.actd.extensions.registry;
+package io.actd.extensions.registry.dns;
 
-import io.actd.extensions.registry.dns.DnsMetrics;
 import io.actd.grpc.metrics.MetricFamily;
 import io.actd.grpc.metrics.MetricRegistry;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 
-/** The metrics of the DNS server. */
-final class DnsMeters implements DnsMetrics {
+/** The metrics of the DNS server. Thread-safe. */
+final class DnsMeters {
     private final MetricFamily<CounterDataPoint> responses;
     private final CounterDataPoint truncatedResponses;
     private final CounterDataPoint droppedPackets;
@@ -19,19 +18,18 @@ final class DnsMeters implements DnsMetrics {
         skippedKeys = registry.counters("actd_dns_skipped_keys_total", "Keys that DNS did not publish.", "reason");
     }
 
-    @Override
-    public void responded(String rcode, boolean truncated) {
+    /** Counts a response by the name of its code, such as {@code NXDOMAIN}. */
+    void responded(String rcode, boolean truncated) {
         responses.with(rcode).inc();
         if (truncated) truncatedResponses.inc();
     }
 
-    @Override
-    public void dropped() {
+    void dropped() {
         droppedPackets.inc();
     }
 
-    @Override
-    public void skipped(String reason) {
+    /** Counts a key that was not published. The reason is {@code invalid} or {@code memory}. */
+    void skipped(String reason) {
         skippedKeys.with(reason).inc();
     }
 }

@@ -1,12 +1,11 @@
-package io.actd.extensions.registry;
+package io.actd.extensions.registry.health;
 
-import io.actd.extensions.registry.health.CheckMetrics;
 import io.actd.grpc.metrics.MetricRegistry;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 
-/** The metrics of health checks. Their gauges are 0 on a follower. */
-final class CheckMeters implements CheckMetrics {
+/** The metrics of health checks. Their gauges are 0 on a follower. Thread-safe. */
+final class CheckMeters {
     private final GaugeDataPoint passing;
     private final GaugeDataPoint critical;
     private final GaugeDataPoint skipped;
@@ -26,23 +25,20 @@ final class CheckMeters implements CheckMetrics {
                 "actd_health_write_failures_total", "Changes of a health check's state that could not be stored.");
     }
 
-    @Override
-    public void addChecks(boolean arePassing, int delta) {
+    void addChecks(boolean arePassing, int delta) {
         (arePassing ? passing : critical).inc(delta);
     }
 
-    @Override
-    public void setSkipped(int definitions) {
+    /** Sets the number of definitions that are not run because of a limit. */
+    void setSkipped(int definitions) {
         skipped.set(definitions);
     }
 
-    @Override
-    public void onProbe(boolean passed) {
+    void onProbe(boolean passed) {
         (passed ? successes : failures).inc();
     }
 
-    @Override
-    public void onWriteFailed() {
+    void onWriteFailed() {
         failedWrites.inc();
     }
 }
