@@ -414,7 +414,8 @@ public final class Call implements Requester {
     public @Nullable CompletableFuture<Void> tryWrite(List<ResponseBody> batch) {
         if (writer == null) return null;
         try {
-            if (hasEnded()) throw new RpcException(GrpcStatus.CONTEXT_CANCELED);
+            // This failure may reach the client before that of the call does, so it must have the same status.
+            if (hasEnded()) throw new RpcException(ended.resultNow());
             batch.forEach(this::beforeSending);
             return writer.write(batch);
         } catch (RuntimeException e) {

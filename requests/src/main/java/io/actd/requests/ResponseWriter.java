@@ -89,12 +89,18 @@ public final class ResponseWriter {
         var buffer = new ArrayList<Encoding>();
         int bytes = 0;
         do {
-            if (parts.isEmpty()) parts.addAll(responses.remove().encode(format));
+            if (parts.isEmpty()) parts.addAll(encode(responses.remove()));
             buffer.add(parts.remove());
             bytes += buffer.getLast().length();
         } while (bytes < BUFFER_BYTES && (!parts.isEmpty() || (!responses.isEmpty() && !chunkPerMessage)));
         long remainingBytes =
                 chunkPerMessage ? parts.stream().mapToLong(Encoding::length).sum() : 0;
         return sink.write(Encoding.concat(buffer), remainingBytes);
+    }
+
+    /** A small response stays in one buffer. If the call fails within a message, the client sees a broken one instead of the status. */
+    private List<Encoding> encode(ResponseBody response) {
+        var encoded = response.encode(format);
+        return response.sizeBytes() <= BUFFER_BYTES ? List.of(Encoding.concat(encoded)) : encoded;
     }
 }

@@ -59,6 +59,18 @@ class ResponseWriterTest {
         assertEquals(List.of(64 << 10, 36 << 10), writes);
     }
 
+    /** The status of a failed call may follow any buffer, and a client cannot read it in the middle of a message. */
+    @Test
+    void smallResponseExceedsTheBuffer_isNotSplit() {
+        var almostFull = ResponseBody.of(SnapshotResponse.newBuilder()
+                .setBlob(ByteString.copyFrom(new byte[(64 << 10) - 10]))
+                .build());
+
+        writer.write(List.of(almostFull, BATCH.getFirst()));
+
+        assertEquals(List.of((64 << 10) - 1 + 1024), writes);
+    }
+
     @Test
     void callFailsWhileClientStalls_restOfTheBatchIsDropped() {
         var written = writer.write(BATCH);

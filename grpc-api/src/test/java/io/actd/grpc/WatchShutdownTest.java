@@ -1,0 +1,75 @@
+package io.actd.grpc;
+
+import static io.actd.grpc.TestServer.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.grpc.config.ApiExtensions;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.requests.Call;
+import io.actd.requests.CallListener;
+import io.actd.requests.RpcMethod;
+import io.actd.requests.service.RpcMethods;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** etcd's client resumes a watch after UNAVAILABLE, and gives it up after CANCELLED. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class WatchShutdownTest {
+    @Test
+    void eventArrivesWhileTheMemberStops_streamFailsAsUnavailable(@TempDir Path dir) throws Exception {
+        var watchCall = new CompletableFuture<Call>();
+        var listener = new CallListener() {
+            @Override
+            public CompletionStage<?> admit(RpcMethod<?> method, Call call) {
+                if (method.equals(RpcMethods.WATCH)) watchCall.complete(call);
+                return null;
+            }
+        };
+        var options = new TestServer.Options();
+        options.api.extensions = new ApiExtensions(RpcMethods.with(List.of()), List.of(listener), List.of());
+        try (var server = TestServer.start(dir, options)) {
+            var created = new CompletableFuture<WatchResponse>();
+            var status = new CompletableFuture<Status>();
+            var requests = WatchGrpc.newStub(server.channel()).watch(new StreamObserver<>() {
+                @Override
+                public void onNext(WatchResponse response) {
+                    created.complete(response);
+                }
+
+                @Override
+                public void onError(Throwable failure) {
+                    status.complete(Status.fromThrowable(failure));
+                }
+
+                @Override
+                public void onCompleted() {
+                    status.complete(Status.OK);
+                }
+            });
+            requests.onNext(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("k")))
+                    .build());
+            assertTrue(created.get().getCreated());
+            // The latest action runs first, so the watch actor learns of the end of the call before its stream does.
+            watchCall.get().onClose(() -> {
+                new TestCalls(server).put("k", "v");
+                status.join();
+            });
+
+            server.processor().stop();
+
+            assertEquals(Status.Code.UNAVAILABLE, status.get().getCode());
+        }
+    }
+}
