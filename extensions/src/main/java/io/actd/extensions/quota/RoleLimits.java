@@ -5,7 +5,6 @@ import com.google.common.collect.Multiset;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AuthenticateRequest;
-import io.actd.protocol.api.WatchRequest;
 import io.actd.requests.Call;
 import io.actd.requests.CallListener;
 import io.actd.requests.GrpcStatus;
@@ -36,7 +35,8 @@ final class RoleLimits implements CallListener {
 
     @Override
     public @Nullable Observer onBegin(RpcMethod<?> method, Call call) {
-        return method.prototype() instanceof WatchRequest ? new Watches(call) : null;
+        // Observe has a watch too.
+        return method.descriptor().isServerStreaming() ? new Watches(call) : null;
     }
 
     /**

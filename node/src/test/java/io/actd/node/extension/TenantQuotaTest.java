@@ -43,6 +43,8 @@ import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.auth.Permission;
+import io.actd.protocol.election.ElectionGrpc;
+import io.actd.protocol.election.LeaderRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.Quota;
 import io.actd.protocol.extension.QuotaListRequest;
@@ -61,6 +63,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -342,6 +345,10 @@ class TenantQuotaTest {
         assertEquals(
                 "actd: quota exceeded: user \"ann\" is limited to 1 watches",
                 second.next().getCancelReason());
+        var observed = ElectionGrpc.newBlockingStub(ann)
+                .withDeadlineAfter(30, TimeUnit.SECONDS)
+                .observe(LeaderRequest.newBuilder().setName(bytes("ann/e")).build());
+        assertLinesMatch(List.of(".* is limited to 1 watches"), List.of(errorOf(observed::next)));
 
         toFirst.onNext(WatchRequest.newBuilder()
                 .setCancelRequest(WatchCancelRequest.getDefaultInstance())
