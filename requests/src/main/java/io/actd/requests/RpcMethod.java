@@ -61,6 +61,16 @@ public record RpcMethod<Q extends Message>(
         return new RpcMethod<>(descriptor, prototype, operation, handler, path);
     }
 
+    /** Returns the path of the method in gRPC, such as {@code /etcdserverpb.KV/Range}. */
+    public String grpcPath() {
+        return "/" + descriptor.getService().getFullName() + "/" + descriptor.getName();
+    }
+
+    /** Returns the policy of an empty request, for decisions that precede the request's body. */
+    public Operation.Policy defaultPolicy() {
+        return operation.apply(prototype, Caller.MEMBER).policy();
+    }
+
     /** Returns the operation of a request, which must have the type of the prototype. */
     @SuppressWarnings("unchecked")
     public Operation operationOf(Message request, Caller caller) {

@@ -39,12 +39,11 @@ final class AuditLog implements CallListener, MemberListener {
             String name,
             AuditedFields auditedFields,
             @Nullable FieldDescriptor header) {
-        static MethodInfo of(MethodDescriptor method) {
-            var name = "/" + method.getService().getFullName() + "/" + method.getName();
+        static MethodInfo of(RpcMethod<?> method) {
             return new MethodInfo(
-                    name,
-                    AuditedFields.of(method.getInputType()),
-                    method.getOutputType().findFieldByName("header"));
+                    method.grpcPath(),
+                    AuditedFields.of(method.descriptor().getInputType()),
+                    method.descriptor().getOutputType().findFieldByName("header"));
         }
     }
 
@@ -89,7 +88,7 @@ final class AuditLog implements CallListener, MemberListener {
     @Nullable
     Entry begin(RpcMethod<?> method, Operation operation, Call call) {
         if (!records(operation.policy().audit())) return null;
-        var info = methodInfos.computeIfAbsent(method.descriptor(), MethodInfo::of);
+        var info = methodInfos.computeIfAbsent(method.descriptor(), absent -> MethodInfo.of(method));
         return new Entry(info, operation.request(), call.caller(), call.userName(), System.nanoTime());
     }
 

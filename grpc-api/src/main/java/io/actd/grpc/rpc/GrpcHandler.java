@@ -120,12 +120,6 @@ public final class GrpcHandler {
                 .of(budget);
     }
 
-    private MemoryBudgets.Reservation reserve(HttpRequest request, MemoryBudgets.Budget budget, long bytes) {
-        var held = memory(request, budget).reserve();
-        if (!held.tryResize(bytes)) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
-        return held;
-    }
-
     /** The address of the client, for the log. */
     private static Object client(HttpRequest request) {
         return Objects.requireNonNullElse(Exchanges.origin(request).address(), "");
@@ -211,8 +205,11 @@ public final class GrpcHandler {
     }
 
     private CompletionStage<HttpResponse> reflect(HttpRequest request) {
-        if (Exchanges.origin(request).lifetime() != null)
-            Exchanges.onClose(request, reserve(request, MemoryBudgets.Budget.REPLIES, REFLECTION_STREAM_BYTES)::close);
+        if (Exchanges.origin(request).lifetime() != null) {
+            var held = memory(request, MemoryBudgets.Budget.REPLIES).reserve();
+            if (!held.tryResize(REFLECTION_STREAM_BYTES)) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+            Exchanges.onClose(request, held::close);
+        }
         return generated(request, Long.MAX_VALUE, reflection);
     }
 

@@ -28,9 +28,6 @@ public final class GrpcResponses {
     public static final ContentType GRPC =
             MediaTypes.applicationBinary("grpc", true).toContentType();
 
-    /** The trailer with the retry hint (gRFC A6). */
-    static final String RETRY_PUSHBACK = Pushback.TRAILER;
-
     private static final Escaper PERCENT_ENCODER = new PercentEscaper(" !\"#$&'()*+,-./:;<=>?@[\\]^_`{|}~", false);
     private static final ChunkStreamPart OK_TRAILERS = end(GrpcStatus.OK);
 
@@ -69,7 +66,7 @@ public final class GrpcResponses {
         if (status.message().isEmpty()) return List.of(code);
         var message = RawHeader.create("grpc-message", percentEncoded(status.message()));
         if (status.retryAfterMillis() == 0) return List.of(code, message);
-        return List.of(code, message, RawHeader.create(RETRY_PUSHBACK, Long.toString(status.retryAfterMillis())));
+        return List.of(code, message, RawHeader.create(Pushback.TRAILER, Long.toString(status.retryAfterMillis())));
     }
 
     /**

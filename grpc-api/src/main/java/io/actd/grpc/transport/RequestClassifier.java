@@ -3,7 +3,6 @@ package io.actd.grpc.transport;
 import io.actd.grpc.call.Metadata;
 import io.actd.grpc.rpc.FrameValidator;
 import io.actd.protocol.api.TxnRequest;
-import io.actd.requests.Caller;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.scheduler.Client;
@@ -62,8 +61,7 @@ public final class RequestClassifier {
         this.put = new Route(Priority.NORMAL, maxBytes);
         this.processor = processor;
         for (var method : methods.all()) {
-            var name = method.descriptor();
-            var path = "/" + name.getService().getFullName() + "/" + name.getName();
+            var path = method.grpcPath();
             routes.put(path, route(method, FrameValidator.PREFIX_BYTES + maxBytes, RequestHead.grpcUri(path)));
         }
         jsonRoutes.forEach((path, method) -> routes.put(path, route(method, maxBytes / 3 * 4, null))); // base64
@@ -72,8 +70,7 @@ public final class RequestClassifier {
     }
 
     private static Route route(RpcMethod<?> method, long maxBodyBytes, @Nullable Uri grpcUri) {
-        var priority =
-                method.operationOf(method.prototype(), Caller.MEMBER).policy().priority();
+        var priority = method.defaultPolicy().priority();
         return new Route(priority, method.descriptor().isServerStreaming() ? 0 : maxBodyBytes, method, grpcUri);
     }
 

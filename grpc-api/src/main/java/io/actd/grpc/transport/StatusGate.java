@@ -1,9 +1,7 @@
 package io.actd.grpc.transport;
 
-import com.google.protobuf.Message;
 import io.actd.grpc.config.HttpHandler;
 import io.actd.protocol.StatusPreface;
-import io.actd.requests.Caller;
 import io.actd.requests.RpcMethod;
 import io.actd.statemachine.operation.Operation.ServedBy;
 import io.netty.buffer.ByteBuf;
@@ -51,10 +49,7 @@ public final class StatusGate {
     /** Creates a gate that restricts nothing until {@link #setStatusOnly} is called. */
     public StatusGate(List<RpcMethod<?>> methods, Map<String, RpcMethod<?>> jsonRoutes, List<HttpHandler> handlers) {
         this.handlers = handlers;
-        for (var method : methods) {
-            var name = method.descriptor();
-            add("/" + name.getService().getFullName() + "/" + name.getName(), method);
-        }
+        for (var method : methods) add(method.grpcPath(), method);
         jsonRoutes.forEach(this::add);
     }
 
@@ -63,9 +58,8 @@ public final class StatusGate {
         return new StatusGate(List.of(), Map.of(), List.of());
     }
 
-    private <Q extends Message> void add(String path, RpcMethod<Q> method) {
-        var policy = method.operation().apply(method.prototype(), Caller.MEMBER).policy();
-        if (policy.servedBy() == ServedBy.ALL_WITHOUT_QUORUM) statusPaths.add(path);
+    private void add(String path, RpcMethod<?> method) {
+        if (method.defaultPolicy().servedBy() == ServedBy.ALL_WITHOUT_QUORUM) statusPaths.add(path);
     }
 
     /** Starts or ends the restriction. */

@@ -206,10 +206,6 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
             return Optional.of(call.executor(Operation.Work.CHUNK));
         }
 
-        private void acknowledge() {
-            onAccepted.invoke(this);
-        }
-
         // From the stage's thread.
 
         private void opened(ActorRef<WatchStream.Command> ref) {
@@ -223,7 +219,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
                     && !memory.tryAdd(watchBytes(
                             create.getKey().size() + create.getRangeEnd().size()));
             var request = new WatchStream.Request(
-                    overLimit ? WatchRequest.getDefaultInstance() : received, overLimit, this::acknowledge);
+                    overLimit ? WatchRequest.getDefaultInstance() : received, overLimit, () -> onAccepted.invoke(this));
             authenticating = true;
             call.awaitToken().whenComplete((known, failure) -> {
                 if (failure == null) onAuthenticated.invoke(request);
