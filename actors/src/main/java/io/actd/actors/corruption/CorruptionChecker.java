@@ -11,7 +11,7 @@ import io.actd.actors.peer.PeerMessage.HashRequest;
 import io.actd.actors.peer.PeerMessage.HashResponse;
 import io.actd.actors.peer.PeerMessage.SnapshotRequest;
 import io.actd.actors.peer.PeerTransport;
-import io.actd.actors.role.RaftNode;
+import io.actd.actors.raft.RaftNode;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.identity.MemberIds;

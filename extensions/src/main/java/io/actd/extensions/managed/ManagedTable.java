@@ -2,7 +2,7 @@ package io.actd.extensions.managed;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.actd.actors.api.ReadApi;
-import io.actd.actors.membership.StatusExchange;
+import io.actd.actors.cluster.StatusExchange;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.protocol.EtcdError;

@@ -1,7 +1,7 @@
 package io.actd.extensions.managed;
 
+import io.actd.actors.cluster.StatusExchange;
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.membership.StatusExchange;
 import io.actd.extensions.managed.MemberView.Flag;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.extension.ManagedMembership;

@@ -107,7 +107,7 @@ final class LogLayout extends LayoutBase<ILoggingEvent> {
 
     /** As in etcd, only Raft's lines have a logger name. */
     private static boolean isRaft(ILoggingEvent event) {
-        return event.getLoggerName().startsWith("io.actd.actors.role.");
+        return event.getLoggerName().startsWith("io.actd.actors.raft.");
     }
 
     /** Emits the key-values in order, then the exception's message and, at error level, its stack trace. */

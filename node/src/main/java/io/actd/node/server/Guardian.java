@@ -1,6 +1,6 @@
 package io.actd.node.server;
 
-import io.actd.actors.guardian.Member;
+import io.actd.actors.Member;
 import io.actd.actors.member.MemberConfig;
 import java.util.function.Function;
 import org.apache.pekko.Done;

@@ -1,9 +1,9 @@
 package io.actd.node.server;
 
+import io.actd.actors.Member;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.bootstrap.StartDriver;
 import io.actd.actors.bootstrap.StartProtocol;
-import io.actd.actors.guardian.Member;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;

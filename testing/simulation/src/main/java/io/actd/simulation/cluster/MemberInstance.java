@@ -1,9 +1,9 @@
 package io.actd.simulation.cluster;
 
+import io.actd.actors.Member;
 import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.bootstrap.StartDriver;
-import io.actd.actors.guardian.Member;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;

@@ -1,0 +1,119 @@
+package io.actd.actors;
+
+import io.actd.actors.api.TransferReason;
+import io.actd.protocol.Outcome;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Transfers leadership away from a member that is about to stop (spec OP-62), and then stops itself.
+ *
+ * <p>It prefers the voter that has been connected longest, because one that has just restarted is still slow. Writes wait
+ * during a transfer, so it begins only once that voter has the entries that were committed at the start. After half an
+ * election timeout, any voter that has them will do. If a transfer fails, the next voter is tried.
+ *
+ * <p>Limits: gives up after two election timeouts. On failure: stopped, like after a failed transfer.
+ */
+final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandover.Command> {
+    sealed interface Command {}
+
+    private record Progress(Set<Long> caughtUp) implements Command {}
+
+    private record TransferEnded(long transferee, Outcome outcome) implements Command {}
+
+    private enum Timer implements Command {
+        POLL,
+        STOP_PREFERRING,
+        GIVE_UP
+    }
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+    private final TimerScheduler<Command> timers;
+    private final MemberFacade member;
+    private final long commitIndex;
+
+    /** The other voters, except those to which a transfer has failed. */
+    private final Set<Long> candidates;
+
+    private boolean preferLongestConnected = true;
+
+    private LeadershipHandover(ActorContext<Command> context, TimerScheduler<Command> timers, MemberFacade member) {
+        super(context);
+        this.timers = timers;
+        this.member = member;
+        this.commitIndex = member.status().commitIndex();
+        this.candidates = new TreeSet<>(member.state().membership().voters());
+        candidates.remove(member.memberId());
+    }
+
+    static Behavior<Command> create(MemberFacade member, Duration electionTimeout) {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            timers.startSingleTimer(Timer.STOP_PREFERRING, electionTimeout.dividedBy(2));
+            timers.startSingleTimer(Timer.GIVE_UP, electionTimeout.multipliedBy(2));
+            context.getSelf().tell(Timer.POLL);
+            return new LeadershipHandover(context, timers, member);
+        }));
+    }
+
+    @Override
+    public Behavior<Command> onMessage(Command command) {
+        return switch (command) {
+            case Timer.POLL -> poll();
+            case Timer.STOP_PREFERRING -> stopPreferring();
+            case Timer.GIVE_UP -> giveUp("no other voter took over in time");
+            case Progress progress -> onProgress(progress.caughtUp());
+            case TransferEnded ended -> onTransferEnded(ended);
+        };
+    }
+
+    private Behavior<Command> poll() {
+        if (!member.status().isLeader()) return Behaviors.stopped();
+        var self = getContext().getSelf();
+        member.findReplicas(commitIndex, caughtUp -> self.tell(new Progress(caughtUp)));
+        return this;
+    }
+
+    private Behavior<Command> stopPreferring() {
+        preferLongestConnected = false;
+        return this;
+    }
+
+    private Behavior<Command> giveUp(String reason) {
+        getContext().getLog().warn("leadership transfer failed: {}", reason);
+        return Behaviors.stopped();
+    }
+
+    private Behavior<Command> onProgress(Set<Long> caughtUp) {
+        var connections = member.connections();
+        if (connections.longestConnected(candidates).isEmpty()) return giveUp("no other voter is connected");
+        var eligible = new TreeSet<>(candidates);
+        if (!preferLongestConnected) eligible.retainAll(caughtUp);
+        long transferee = connections.longestConnected(eligible).orElse(0);
+        var self = getContext().getSelf();
+        if (caughtUp.contains(transferee))
+            member.transferLeadership(
+                    transferee, TransferReason.SHUTDOWN, outcome -> self.tell(new TransferEnded(transferee, outcome)));
+        else timers.startSingleTimer(Timer.POLL, POLL_INTERVAL);
+        return this;
+    }
+
+    private Behavior<Command> onTransferEnded(TransferEnded ended) {
+        var log = getContext().getLog();
+        if (ended.outcome() instanceof Outcome.Failure failure) {
+            log.warn("leadership transfer failed: {}", failure.error().text());
+            candidates.remove(ended.transferee());
+            return poll();
+        }
+        log.atInfo()
+                .addKeyValue("new-leader-member-id", Long.toHexString(ended.transferee()))
+                .log("leadership transfer finished");
+        return Behaviors.stopped();
+    }
+}

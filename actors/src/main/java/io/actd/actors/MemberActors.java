@@ -1,0 +1,288 @@
+package io.actd.actors;
+
+import io.actd.actors.api.LogMemory;
+import io.actd.actors.api.MemberEvent;
+import io.actd.actors.api.RaftStatus;
+import io.actd.actors.applier.ApplierDependencies;
+import io.actd.actors.applier.ReadExecutor;
+import io.actd.actors.applier.StoreFlusher;
+import io.actd.actors.cluster.AttributePublisher;
+import io.actd.actors.cluster.PeerListUpdater;
+import io.actd.actors.cluster.StatusExchange;
+import io.actd.actors.corruption.CorruptionChecker;
+import io.actd.actors.forwarding.LeaderForwarder;
+import io.actd.actors.lease.Lessor;
+import io.actd.actors.lease.LessorSettings;
+import io.actd.actors.maintenance.AutoCompactor;
+import io.actd.actors.maintenance.SpaceMonitor;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.MemberDependencies;
+import io.actd.actors.peer.PeerIdentity;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerQueries;
+import io.actd.actors.peer.PeerTransport;
+import io.actd.actors.peer.Reachability;
+import io.actd.actors.raft.RaftNode;
+import io.actd.actors.raft.RaftNodeDependencies;
+import io.actd.actors.snapshot.SnapshotDependencies;
+import io.actd.actors.snapshot.SnapshotReceiver;
+import io.actd.actors.snapshot.SnapshotSettings;
+import io.actd.actors.supervision.Supervision;
+import io.actd.actors.wal.WalReader;
+import io.actd.actors.watch.WatchHub;
+import io.actd.actors.watch.WatchSettings;
+import io.actd.protocol.peer.PeerProto;
+import io.actd.raft.RaftConfig;
+import io.actd.statemachine.cluster.ConfChanges;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/**
+ * Spawns and wires the actors of one member, as children of the guardian.
+ *
+ * <p>The member cannot run without any of them, so the guardian watches them all. Actors that can rebuild their state
+ * from the applied state are restarted after an exception. A broken invariant or any other {@link Error} stops them
+ * too.
+ */
+final class MemberActors {
+
+    /** Number of peers that can lag at once before the messages in flight to them exceed the memory budget. All learners count as one. */
+    private static final int MAX_LAGGING_PEERS = 4;
+
+    private static final int MAX_INFLIGHT_MESSAGES = 512;
+    private static final long MAX_INFLIGHT_BYTES = 8 << 20;
+    private static final int MAX_MESSAGE_BYTES = 1 << 20;
+
+    private final ActorContext<Member.Command> context;
+    private final ActorRef<Member.Command> guardian;
+    private final MemberConfig config;
+    private final MemberDependencies dependencies;
+    private final MemberFiles files;
+    private final MemberFacade facade;
+    private final PeerIdentity identity;
+    private final PeerTransport peers;
+    private final PeerListUpdater peerList;
+    private final ActorRef<WatchHub.Command> watchHub;
+    private final ActorRef<LeaderForwarder.Command> forwarder;
+    private final ActorRef<Lessor.Command> lessor;
+    private final ActorRef<StoreFlusher.Command> flusher;
+    private final ActorRef<SnapshotReceiver.Command> receiver;
+    private final ActorRef<AttributePublisher.Command> publisher;
+    private final ActorRef<CorruptionChecker.Command> corruptionChecker;
+
+    /** Starts all actors; afterwards the facade is usable. */
+    MemberActors(
+            ActorContext<Member.Command> context,
+            MemberConfig config,
+            MemberDependencies dependencies,
+            MemberFiles files,
+            MemberFacade facade) {
+        this.context = context;
+        this.guardian = context.getSelf();
+        this.config = config;
+        this.dependencies = dependencies;
+        this.files = files;
+        this.facade = facade;
+
+        this.identity =
+                new PeerIdentity(files.disk().incarnation().id(), config.self().getID());
+        var environment = dependencies.environment();
+        var metrics = dependencies.metrics();
+
+        facade.listener().onEvent(new MemberEvent.Opened(facade, config.self().getName()));
+        var routes = new PeerMessageRouter(facade);
+        this.peers = dependencies.network().open(context, identity, routes);
+        this.peerList = new PeerListUpdater(
+                config, files.state(), peers, facade.connections(), () -> guardian.tell(Member.Removed.INSTANCE));
+        this.watchHub = context.spawn(
+                Supervision.restartOnFailure(
+                        WatchHub.create(facade, watchSettings(), metrics), environment.failpoints()),
+                "watch-hub",
+                MemberApi.CLIENT_DISPATCHER);
+        var lessorSettings =
+                LessorSettings.of(config.electionTimeout(), config.leaseCheckpointInterval(), config.requestTimeout());
+        this.lessor =
+                spawnRestarting(Lessor.create(facade, facade, lessorSettings, environment.clock(), metrics), "lessor");
+        this.forwarder = spawnRestarting(
+                LeaderForwarder.create(facade, facade::promote, lessor, peers, config, environment.clock()),
+                "forwarder");
+        spawnRestarting(AutoCompactor.create(facade, config, environment), "auto-compactor");
+        this.flusher = spawnCritical(storeFlusher(), "store-flusher", StoreFlusher.dispatcher());
+        var snapshots = new SnapshotDependencies(
+                identity,
+                peers,
+                files.state(),
+                files.stores(),
+                environment,
+                SnapshotSettings.DEFAULTS,
+                metrics.snapshots());
+        this.receiver =
+                spawnCritical(SnapshotReceiver.create(snapshots), "snapshot-receiver", StoreFlusher.dispatcher());
+        var walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", StoreFlusher.dispatcher());
+        var raftNode = spawnCritical(
+                RaftNode.create(raftNodeDependencies(snapshots, walReader)),
+                "raft-node",
+                DispatcherSelector.fromConfig("actd.raft-dispatcher"));
+        var queries = new PeerQueries(
+                identity.memberId(),
+                peers,
+                context.getSystem(),
+                environment.clock().nanoTime());
+        var statuses = new StatusExchange(facade, config, queries);
+        facade.attach(new MemberFacade.ActorRefs(
+                raftNode, watchHub, lessor, flusher, forwarder, statuses, queries, peerList));
+        this.corruptionChecker = context.spawn(
+                Supervision.restartOnFailure(corruptionChecker(raftNode), environment.failpoints()),
+                "corruption-checker",
+                CorruptionChecker.dispatcher());
+        routes.attach(new PeerMessageRouter.ActorRefs(
+                raftNode,
+                forwarder,
+                receiver,
+                corruptionChecker,
+                queries,
+                peerList::introduce,
+                startMembershipController()));
+        var spaceMonitor = SpaceMonitor.create(facade, config, environment.disk(), facade::onSpaceChecked);
+        context.spawn(
+                Supervision.supervise(spaceMonitor, environment.failpoints(), SpaceMonitor.ON_FAILURE),
+                "space-monitor",
+                StoreFlusher.dispatcher());
+        this.publisher = spawnRestarting(AttributePublisher.create(facade, config, this::onPublished), "publisher");
+        for (var child : context.getChildren()) context.watch(child); // the network's actors, too
+    }
+
+    /** Returns the receiver of Pekko Cluster's view. */
+    private Consumer<Reachability> startMembershipController() {
+        var onChanged = dependencies.extensions().controller().start(facade, config, this::spawnRestarting);
+        return reachability -> {
+            facade.publish(reachability);
+            onChanged.run();
+        };
+    }
+
+    private void onPublished() {
+        facade.listener().onEvent(new MemberEvent.CaughtUp());
+        guardian.tell(Member.Published.INSTANCE);
+    }
+
+    private WatchSettings watchSettings() {
+        return WatchSettings.of(
+                config.watchProgressInterval(),
+                config.maxRequestBytes(),
+                dependencies.environment().memory());
+    }
+
+    private <T> ActorRef<T> spawnRestarting(Behavior<T> behavior, String name) {
+        return context.spawn(
+                Supervision.restartOnFailure(
+                        behavior, dependencies.environment().failpoints()),
+                name);
+    }
+
+    private <T> ActorRef<T> spawnCritical(Behavior<T> behavior, String name, Props props) {
+        return context.spawn(
+                Supervision.stopOnFailure(behavior, dependencies.environment().failpoints()), name, props);
+    }
+
+    private Behavior<StoreFlusher.Command> storeFlusher() {
+        var pacing = new StoreFlusher.CompactionPacing(config.compactionBatchLimit(), config.compactionPause());
+        var stores = new StoreFlusher.Storage(files.state(), files.stores(), files.storeName());
+        return StoreFlusher.create(stores, pacing, dependencies.environment().clock(), dependencies.metrics());
+    }
+
+    private Behavior<CorruptionChecker.Command> corruptionChecker(ActorRef<RaftNode.Command> raftNode) {
+        return CorruptionChecker.create(new CorruptionChecker.Dependencies(
+                facade, peers, raftNode, receiver, dependencies.environment().clock(), config.corruptionChecks()));
+    }
+
+    private RaftNodeDependencies raftNodeDependencies(
+            SnapshotDependencies snapshots, ActorRef<WalReader.Read> walReader) {
+
+        var applier = new ApplierDependencies(
+                files.state(),
+                facade.pending,
+                new ReadExecutor(context.getSystem().executionContext()),
+                watchHub,
+                lessor,
+                flusher,
+                dependencies.environment(),
+                dependencies.metrics(),
+                facade.listener());
+        return new RaftNodeDependencies(
+                config,
+                raftConfig(),
+                applier,
+                peers,
+                facade.connections(),
+                snapshots,
+                receiver,
+                walReader,
+                this::onStatus,
+                peerList);
+    }
+
+    /** Called on the Raft node's thread. */
+    private void onStatus(RaftStatus status) {
+        var before = facade.status();
+        if (before.leader() != status.leader() || before.term() != status.term())
+            facade.listener().onEvent(new MemberEvent.LeaderChanged(status));
+        facade.publish(status);
+        if (before.leader() != status.leader()) peers.leader(status.leader());
+        if (before.leader() != status.leader() || before.role() != status.role())
+            guardian.tell(new Member.RoleChanged(status));
+    }
+
+    private RaftConfig raftConfig() {
+        var memory = dependencies.environment().memory();
+        long proposals = memory.of(LogMemory.PROPOSALS).limitBytes();
+        return new RaftConfig(
+                identity.memberId(),
+                Math.toIntExact(
+                        config.electionTimeout().toMillis() / config.heartbeat().toMillis()),
+                /* heartbeatTicks= */ 1,
+                config.preVote(),
+                /* checkQuorum= */ true,
+                MAX_INFLIGHT_MESSAGES,
+                Math.min(MAX_INFLIGHT_BYTES, memory.of(LogMemory.UNSENT).limitBytes() / MAX_LAGGING_PEERS),
+                MAX_MESSAGE_BYTES,
+                /* maxUncommittedBytes= */ proposals,
+                memory.of(LogMemory.ENTRIES).limitBytes()
+                        + memory.of(LogMemory.UNFLUSHED).limitBytes()
+                        + proposals,
+                change -> ConfChanges.removedMember(change.bytes()));
+    }
+
+    /** Notifies the peers that this member is stopping. Nothing may be sent afterwards. */
+    void announceLeaving() {
+        var body = PeerProto.Leaving.newBuilder();
+        facade.listener().onEvent(new MemberEvent.Leaving(body));
+        for (var other : files.state().members().all()) {
+            if (other.getID() != identity.memberId()) {
+                peers.send(new PeerMessage.Leaving(identity.memberId(), other.getID(), body.build()));
+            }
+        }
+    }
+
+    /** Returns this member's peer URLs from the last membership that contained it. */
+    List<String> ownPeerUrls() {
+        return peerList.ownPeerUrls();
+    }
+
+    /** Compares the store with those of the other members; see {@link CorruptionChecker.CheckBeforeServing}. */
+    void checkStore(Consumer<Boolean> whenDone) {
+        corruptionChecker.tell(new CorruptionChecker.CheckBeforeServing(whenDone));
+    }
+
+    /** Notifies the actors that need a leader that it has changed, or that there is none. */
+    void onLeaderChanged() {
+        forwarder.tell(LeaderForwarder.LeaderChanged.INSTANCE);
+        publisher.tell(AttributePublisher.LeaderChanged.INSTANCE);
+    }
+}

@@ -1,0 +1,467 @@
+package io.actd.actors;
+
+import com.google.protobuf.Message;
+import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.MemberEvent;
+import io.actd.actors.api.MemberListener;
+import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.PeerConnections;
+import io.actd.actors.api.RaftStatus;
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.api.SpaceShortage;
+import io.actd.actors.api.TransferReason;
+import io.actd.actors.applier.PendingResponses;
+import io.actd.actors.applier.StoreFlusher;
+import io.actd.actors.cluster.PeerListUpdater;
+import io.actd.actors.cluster.ReconfigurationChecks;
+import io.actd.actors.cluster.StatusExchange;
+import io.actd.actors.forwarding.LeaderForwarder;
+import io.actd.actors.lease.Lessor;
+import io.actd.actors.member.ExitReason;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.MemberDependencies;
+import io.actd.actors.peer.PeerAddress;
+import io.actd.actors.peer.PeerQueries;
+import io.actd.actors.peer.Reachability;
+import io.actd.actors.raft.RaftNode;
+import io.actd.actors.watch.WatchHub;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.identity.DiskIdentity;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
+import io.actd.protocol.api.MemberPromoteRequest;
+import io.actd.protocol.api.MoveLeaderRequest;
+import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.extension.MemberStatus;
+import io.actd.statemachine.CommandPayload;
+import io.actd.statemachine.StateMachine;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Dispatchers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@link MemberApi}: bounds the requests that enter the actors' mailboxes, and exposes the state that can be
+ * read without an actor.
+ */
+final class MemberFacade implements MemberApi {
+
+    private static final int MAX_WAITING_READS = 65_536;
+
+    /** Maximum number of proposals waiting to be applied; further commands are rejected (see also spec OP-90). */
+    private static final int MAX_PENDING_RESPONSES = 65_536;
+
+    /** A peer counts as disconnected after this many election timeouts without a message. */
+    private static final int DISCONNECT_ELECTION_TIMEOUTS = 2;
+
+    /** Approximate memory usage of a pending membership change or leadership transfer. */
+    private static final int CONTROL_REQUEST_BYTES = 1024;
+
+    /**
+     * The actors behind the facade. They depend on the facade themselves, so they are attached after they are spawned.
+     */
+    record ActorRefs(
+            ActorRef<RaftNode.Command> raftNode,
+            ActorRef<WatchHub.Command> watchHub,
+            ActorRef<Lessor.Command> lessor,
+            ActorRef<StoreFlusher.Command> flusher,
+            ActorRef<LeaderForwarder.Command> forwarder,
+            StatusExchange statuses,
+            PeerQueries queries,
+            PeerListUpdater peerList) {}
+
+    private final long memberId;
+    private final long clusterId;
+    private final Clock clock;
+    private final MemoryBudgets memory;
+    private final RequestIdGenerator requestIds;
+    final PendingResponses pending;
+    private final Executor blockingExecutor;
+
+    private final PeerConnections connections;
+    private final MemberMetrics metrics;
+    private final MemberListener listener;
+    private final @Nullable ReconfigurationChecks checks;
+    private final int maxLearners;
+    private final CompletableFuture<ExitReason> exited = new CompletableFuture<>();
+    private final List<Runnable> outOfServiceListeners = new CopyOnWriteArrayList<>();
+    private final AtomicInteger waitingReads = new AtomicInteger();
+    private volatile RaftStatus status = RaftStatus.STARTING;
+    private volatile @Nullable DiskIdentity disk;
+    private volatile @Nullable StateMachine state;
+    private volatile @Nullable ActorRefs actors;
+    private volatile Reachability reachability = Reachability.NONE;
+    private volatile @Nullable SpaceShortage shortage;
+    private volatile String notReadyReason = "";
+    private volatile boolean closed;
+    private volatile @Nullable Throwable failure;
+
+    MemberFacade(MemberConfig config, MemberDependencies dependencies, Dispatchers dispatchers) {
+        var environment = dependencies.environment();
+        this.memberId = config.self().getID();
+        this.clusterId = config.clusterId();
+        this.clock = environment.clock();
+        this.memory = environment.memory();
+        this.connections =
+                new PeerConnections(clock, config.electionTimeout().multipliedBy(DISCONNECT_ELECTION_TIMEOUTS));
+        this.metrics = dependencies.metrics();
+        this.listener = dependencies.listener();
+        this.checks = config.reconfiguration().strict() ? new ReconfigurationChecks(memberId, connections) : null;
+        this.maxLearners = config.reconfiguration().maxLearners();
+        this.requestIds = new RequestIdGenerator(memberId, environment.clock().epochMillis());
+        this.pending = new PendingResponses(MAX_PENDING_RESPONSES, memory);
+        this.blockingExecutor = dispatchers.lookup(DispatcherSelector.fromConfig("actd.reads-dispatcher"));
+    }
+
+    /** Publishes the applied state; the actors that read it may start afterwards. */
+    void open(StateMachine applied, DiskIdentity on) {
+        disk = on;
+        state = applied;
+    }
+
+    /** Publishes the actors; client requests may arrive afterwards. */
+    void attach(ActorRefs all) {
+        actors = all;
+    }
+
+    void publish(RaftStatus now) {
+        status = now;
+    }
+
+    void publish(Reachability now) {
+        reachability = now;
+    }
+
+    @Override
+    public Reachability reachability() {
+        return reachability;
+    }
+
+    void reportStopping(boolean awaitsHandover) {
+        actors().statuses().reportStopping(awaitsHandover);
+    }
+
+    void onSpaceChecked(@Nullable SpaceShortage found) {
+        shortage = found;
+        if (isReplica() && serviceError() != null) outOfServiceListeners.forEach(Runnable::run);
+    }
+
+    @Override
+    public @Nullable SpaceShortage shortage() {
+        return shortage;
+    }
+
+    @Override
+    public String notReadyReason() {
+        return notReadyReason;
+    }
+
+    @Override
+    public void setNotReadyReason(String reason) {
+        notReadyReason = reason;
+    }
+
+    @Override
+    public void introduce(PeerAddress found) {
+        actors().peerList().onFound(found);
+    }
+
+    @Override
+    public void whileOutOfService(Runnable listener) {
+        outOfServiceListeners.add(listener);
+    }
+
+    /** Fails all pending and future requests. */
+    void close() {
+        closed = true;
+        pending.rejectAll(EtcdError.STOPPED);
+    }
+
+    void recordFailure(Throwable reason) {
+        failure = reason;
+    }
+
+    /** Completes {@link #whenExited()} once the files are closed. The first reason wins. */
+    void recordExit(ExitReason reason) {
+        exited.complete(reason);
+    }
+
+    private ActorRefs actors() {
+        return Objects.requireNonNull(actors, "the member is not open yet");
+    }
+
+    @Override
+    public long nextRequestId() {
+        return requestIds.next();
+    }
+
+    @Override
+    public void propose(CommandPayload command, ResponseCallback callback) {
+        submit(command, callback, new RaftNode.Propose(command), command);
+    }
+
+    @Override
+    public void proposeInTerm(long term, CommandPayload command, ResponseCallback callback) {
+        submit(command, callback, new RaftNode.ProposeInTerm(term, command), null);
+    }
+
+    /**
+     * @param retryable the command if it may be proposed again; null if only this attempt may append it
+     */
+    private void submit(
+            CommandPayload command,
+            ResponseCallback callback,
+            RaftNode.Command proposal,
+            @Nullable CommandPayload retryable) {
+        if (closed || state().members().allows(command.feature()))
+            submit(command.requestId(), command.heldBytes(), callback, proposal, retryable);
+        else callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
+    }
+
+    private void submit(
+            long requestId,
+            long heldBytes,
+            ResponseCallback callback,
+            RaftNode.Command request,
+            @Nullable CommandPayload retryable) {
+        if (closed) {
+            callback.complete(Outcome.failure(EtcdError.STOPPED));
+        } else if (pending.add(requestId, callback, clock.nanoTime(), heldBytes, retryable)) {
+            actors().raftNode().tell(request);
+            // If the facade was closed concurrently, no actor would complete the request that was just added.
+            if (closed) pending.rejectAll(EtcdError.STOPPED);
+        } else {
+            callback.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+        }
+    }
+
+    @Override
+    public void changeMembers(MemberChange change, ResponseCallback callback) {
+        // Only the leader checks and decides a promotion (spec M-10).
+        if (change instanceof MemberChange.Promote promote)
+            forward(MemberPromoteRequest.newBuilder().setID(promote.memberId()), callback);
+        else proposeChange(change, callback);
+    }
+
+    /** Promotes a learner; only the leader may do this. */
+    void promote(long learner, ResponseCallback callback) {
+        proposeChange(new MemberChange.Promote(learner), outcome -> {
+            switch (outcome) {
+                case Outcome.Success ok -> metrics.learnerPromoted();
+                case Outcome.Failure failure ->
+                    metrics.learnerNotPromoted(failure.error().text());
+            }
+            callback.complete(outcome);
+        });
+    }
+
+    @Override
+    public void keepAlive(long leaseId, ResponseCallback callback) {
+        forward(LeaseKeepAliveRequest.newBuilder().setID(leaseId), callback);
+    }
+
+    @Override
+    public void timeToLive(long leaseId, ResponseCallback callback) {
+        forward(LeaseTimeToLiveRequest.newBuilder().setID(leaseId), callback);
+    }
+
+    @Override
+    public void leases(ResponseCallback callback) {
+        actors().lessor().tell(new Lessor.ListLeases(callback));
+    }
+
+    private void forward(Message.Builder request, ResponseCallback callback) {
+        actors().forwarder().tell(new LeaderForwarder.Forward(request.build(), callback));
+    }
+
+    private void proposeChange(MemberChange change, ResponseCallback callback) {
+        var error =
+                checks == null ? null : checks.check(change, state().members().all());
+        if (error != null) callback.complete(Outcome.failure(error));
+        else
+            submitControlRequest(
+                    callback, requestId -> new RaftNode.ChangeMembers(withLearnerLimit(change), requestId));
+    }
+
+    private MemberChange withLearnerLimit(MemberChange change) {
+        return change instanceof MemberChange.Add add ? new MemberChange.Add(add.member(), maxLearners) : change;
+    }
+
+    @Override
+    public void forwardLeadershipTransfer(long to, ResponseCallback callback) {
+        forward(MoveLeaderRequest.newBuilder().setTargetID(to), callback);
+    }
+
+    @Override
+    public void transferLeadership(long to, TransferReason reason, ResponseCallback callback) {
+        listener.onEvent(new MemberEvent.TransferStarted(reason));
+        submitControlRequest(callback, requestId -> new RaftNode.TransferLeadership(to, requestId));
+    }
+
+    @Override
+    public void findReplicas(long index, Consumer<Set<Long>> reply) {
+        actors().raftNode().tell(new RaftNode.FindReplicas(index, reply));
+    }
+
+    /**
+     * Submits a rare request that is not a command. It counts toward the pending responses.
+     */
+    private void submitControlRequest(ResponseCallback callback, LongFunction<RaftNode.Command> command) {
+        long requestId = nextRequestId();
+        submit(requestId, CONTROL_REQUEST_BYTES, callback, command.apply(requestId), null);
+    }
+
+    @Override
+    public void linearizableRead(ReadTask task) {
+        if (closed) {
+            task.reject(EtcdError.STOPPED);
+        } else if (waitingReads.incrementAndGet() > MAX_WAITING_READS) {
+            waitingReads.decrementAndGet();
+            task.reject(EtcdError.TOO_MANY_REQUESTS);
+        } else {
+            actors().raftNode().tell(new RaftNode.Read(new AdmittedRead(task), clock.nanoTime()));
+        }
+    }
+
+    /** A read that counts against the bound until it may run. */
+    private final class AdmittedRead implements ReadTask {
+        private @Nullable ReadTask task;
+
+        private AdmittedRead(ReadTask task) {
+            this.task = task;
+        }
+
+        @Override
+        public void run() {
+            take().run();
+        }
+
+        @Override
+        public void reject(EtcdError error) {
+            take().reject(error);
+        }
+
+        /** The batch refers to this object until its last read has run, and must not keep the responses in memory. */
+        private ReadTask take() {
+            var taken = Objects.requireNonNull(task);
+            task = null;
+            waitingReads.decrementAndGet();
+            return taken;
+        }
+
+        @Override
+        public @Nullable List<Long> leaseIds() {
+            return Objects.requireNonNull(task).leaseIds();
+        }
+    }
+
+    @Override
+    public StateMachine state() {
+        return Objects.requireNonNull(state, "the member is not open yet");
+    }
+
+    @Override
+    public RaftStatus status() {
+        return status;
+    }
+
+    @Override
+    public CompletionStage<MemberStatus> statusOf(long id) {
+        return actors().statuses().statusOf(id);
+    }
+
+    @Override
+    public PeerConnections connections() {
+        return connections;
+    }
+
+    @Override
+    public int pendingProposals() {
+        return pending.size();
+    }
+
+    @Override
+    public CompletionStage<ExitReason> whenExited() {
+        return exited.minimalCompletionStage();
+    }
+
+    @Override
+    public @Nullable Throwable failure() {
+        return failure;
+    }
+
+    @Override
+    public long memberId() {
+        return memberId;
+    }
+
+    @Override
+    public long clusterId() {
+        return clusterId;
+    }
+
+    @Override
+    public DiskIdentity disk() {
+        return Objects.requireNonNull(disk, "the member is not open yet");
+    }
+
+    @Override
+    public ResponseHeader header(long revision) {
+        return ResponseHeader.newBuilder()
+                .setClusterId(clusterId)
+                .setMemberId(memberId)
+                .setRevision(revision)
+                .setRaftTerm(status.term())
+                .build();
+    }
+
+    @Override
+    public ActorRef<WatchHub.Command> watchHub() {
+        return actors().watchHub();
+    }
+
+    @Override
+    public MemoryBudgets memory() {
+        return memory;
+    }
+
+    @Override
+    public Executor blockingExecutor() {
+        return blockingExecutor;
+    }
+
+    @Override
+    public void afterCompaction(Runnable whenDone) {
+        actors().flusher().tell(new StoreFlusher.AfterCompaction(whenDone));
+    }
+
+    @Override
+    public void afterFlush(Runnable whenDone) {
+        actors().flusher().tell(new StoreFlusher.AfterFlush(state().appliedIndex(), whenDone));
+    }
+
+    @Override
+    public MemberListener listener() {
+        return listener;
+    }
+
+    @Override
+    public PeerQueries queries() {
+        return actors().queries();
+    }
+}

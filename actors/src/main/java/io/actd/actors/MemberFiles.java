@@ -1,0 +1,107 @@
+package io.actd.actors;
+
+import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.MemberDependencies;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.identity.Incarnation;
+import io.actd.persistence.wal.Wal;
+import io.actd.persistence.wal.WalOptions;
+import io.actd.persistence.wal.WalRecovery;
+import io.actd.protocol.ServerVersion;
+import io.actd.raft.LogRollbackException;
+import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.range.ResponseHeaders;
+import io.actd.statemachine.snapshot.StoreDirectories;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.Executor;
+
+/**
+ * The open files of a member.
+ *
+ * @param disk the identity of its disk
+ * @param wal the recovered WAL
+ * @param state the applied state
+ * @param stores the directories of its store and of received snapshots
+ * @param storeName the directory of the store in use
+ */
+public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirectories stores, String storeName) {
+    /**
+     * Opens the files, or creates them for a new member; blocking I/O. On failure it closes what it has opened, because
+     * the process may retry, and the WAL and the store are locked while they are open.
+     */
+    public static MemberFiles open(
+            MemberConfig config, MemberDependencies dependencies, Executor background, ResponseHeaders headers) {
+        var environment = dependencies.environment();
+        var options = new WalOptions(
+                dependencies.storage().walSegmentBytes(), config.maxWals(), dependencies.metrics(), background);
+        var disk = environment.disk();
+        var snapDir = config.dataDir().resolve("member").resolve("snap");
+        try {
+            disk.createDirectories(snapDir);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot create " + snapDir, e);
+        }
+        boolean restart = Wal.exists(disk, config.walDir());
+        var identity = DiskIdentity.of(environment, config.walDir());
+        var wal = restart
+                ? Wal.open(environment, config.walDir(), options)
+                : WalBootstrap.createLog(config, environment, options);
+        Backend backend = null;
+        try {
+            if (!restart) identity = identity.withLog(config.clusterId(), environment, config.walDir());
+            var stores = new StoreDirectories(dependencies.storage().engine(), environment, snapDir);
+            var store = stores.openFor(wal.recovered());
+            backend = store.backend();
+            var state = load(config, dependencies, backend, headers);
+            boolean forced = restart && config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER;
+            boolean storeIsAhead = state.appliedIndex() > wal.recovered().lastIndex()
+                    && state.members().find(wal.metadata().memberId()) != null;
+            if (!storeIsAhead) StoreDirectories.requireMatch(store, wal.recovered());
+            else if (!forced) throw logEndsBeforeStore(config, wal.recovered(), state);
+            if (forced) {
+                // The new incarnation is written first: after a crash here the old peers are ignored, and the next
+                // start resumes.
+                var alone = Incarnation.forced(
+                        environment.random().nextLong(), environment.clock().epochMillis());
+                identity = identity.withIncarnation(alone, environment, config.walDir());
+                ForceNewCluster.of(config.self().getID(), wal.recovered(), state)
+                        .write(wal);
+                wal.close();
+                wal = Wal.open(environment, config.walDir(), options);
+            }
+            return new MemberFiles(identity, wal, state, stores, store.name());
+        } catch (RuntimeException | LinkageError failure) {
+            try (var openLog = wal;
+                    var openStore = backend) {
+                throw failure;
+            }
+        }
+    }
+
+    private static StateMachine load(
+            MemberConfig config, MemberDependencies dependencies, Backend store, ResponseHeaders headers) {
+        var environment = dependencies.environment();
+        var options = new StateMachine.Options(
+                config.quotaBytes(),
+                config.minLeaseTtlSeconds(),
+                config.reconfiguration().maxLearners(),
+                ServerVersion.parse(config.serverVersion()),
+                dependencies.extensions().state());
+        return StateMachine.open(new BufferedBackend(store, environment.failpoints()), environment, options, headers);
+    }
+
+    private static LogRollbackException logEndsBeforeStore(MemberConfig config, WalRecovery log, StateMachine state) {
+        return new LogRollbackException("the log in " + config.walDir() + " ends at entry " + log.lastIndex()
+                + ", but the store holds entry " + state.appliedIndex() + ": synced records of the log are missing"
+                + " (if no other member has the data, --force-new-cluster continues from the store)");
+    }
+
+    /** Flushes the applied state, then closes the store and the WAL; blocking I/O. */
+    public void close() {
+        state.close();
+        wal.close();
+    }
+}

@@ -1,0 +1,124 @@
+package io.actd.actors;
+
+import io.actd.actors.api.MemberEvent;
+import io.actd.actors.api.PeerConnections;
+import io.actd.actors.corruption.CorruptionChecker;
+import io.actd.actors.forwarding.LeaderForwarder;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.peer.PeerAddress;
+import io.actd.actors.peer.PeerListener;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerQueries;
+import io.actd.actors.peer.Reachability;
+import io.actd.actors.raft.RaftNode;
+import io.actd.actors.snapshot.SnapshotReceiver;
+import io.actd.raft.Message;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes peer messages to the actors that handle them. It is not an actor itself, which saves one mailbox hop per
+ * message.
+ *
+ * <p>Until the actors are attached it drops every message, as if the process had not started yet.
+ */
+final class PeerMessageRouter implements PeerListener {
+    /**
+     * The destinations of peer messages.
+     *
+     * @param introductions receives the addresses that senders advertise; must not block
+     * @param reachability receives Pekko Cluster's view; must not block
+     */
+    record ActorRefs(
+            ActorRef<RaftNode.Command> raftNode,
+            ActorRef<LeaderForwarder.Command> forwarder,
+            ActorRef<SnapshotReceiver.Command> receiver,
+            ActorRef<CorruptionChecker.Command> corruption,
+            PeerQueries queries,
+            Consumer<PeerAddress> introductions,
+            Consumer<Reachability> reachability) {}
+
+    private final MemberApi member;
+    private final PeerConnections connections;
+
+    private volatile @Nullable ActorRefs actors;
+
+    PeerMessageRouter(MemberApi member) {
+        this.member = member;
+        this.connections = member.connections();
+    }
+
+    void attach(ActorRefs all) {
+        actors = all;
+    }
+
+    @Override
+    public void onMessage(PeerMessage message) {
+        connections.recordMessage(message.from());
+        var to = actors;
+        if (to == null) return;
+        switch (message) {
+            case PeerMessage.Raft raft -> {
+                if (accepts(raft.message())) to.raftNode().tell(new RaftNode.Receive(raft.message()));
+            }
+            case PeerMessage.LeaderRequest request -> to.forwarder().tell(new LeaderForwarder.PeerRequest(request));
+            case PeerMessage.LeaderResponse response -> to.forwarder().tell(new LeaderForwarder.PeerResponse(response));
+            case PeerMessage.LeaderBatch batch -> {
+                batch.requests().forEach(this::onMessage);
+                batch.responses().forEach(this::onMessage);
+            }
+            case PeerMessage.Leaving leaving -> {
+                member.listener().onEvent(new MemberEvent.PeerLeft(leaving.body()));
+                connections.recordShutdown(leaving.from());
+
+                to.raftNode().tell(new RaftNode.PeerLeft(leaving.from()));
+            }
+            case PeerMessage.ProposalsRejected failure -> to.raftNode().tell(new RaftNode.ProposalsRejected(failure));
+            case PeerMessage.RepeatedProposal repeated ->
+                to.raftNode().tell(new RaftNode.ProposalResent(repeated.proposal()));
+            case PeerMessage.Alive alive -> {
+                if (alive.version() != null) connections.recordVersion(alive.from(), alive.version());
+                to.introductions().accept(new PeerAddress(alive.from(), alive.peerUrls()));
+            }
+            case PeerMessage.Query query -> to.queries().onQuery(query);
+            case PeerMessage.QueryResponse response -> to.queries().onResponse(response);
+            case PeerMessage.CorruptionCheck check -> to.corruption().tell(new CorruptionChecker.FromPeer(check));
+            case PeerMessage.SnapshotChunk chunk -> to.receiver().tell(new SnapshotReceiver.Chunk(chunk));
+            case PeerMessage.SnapshotAck ack -> to.raftNode().tell(new RaftNode.SnapshotAcknowledged(ack));
+        }
+    }
+
+    /**
+     * A replica that cannot take more entries ignores heartbeats too, so that the leader neither sends nor retains entries
+     * for it. It still votes, because it may have been promoted.
+     */
+    private boolean accepts(Message message) {
+        var shortage = member.shortage();
+        return shortage == null || !shortage.stopsReplication() || message instanceof Message.RequestVote;
+    }
+
+    @Override
+    public void onUnreachable(long peer) {
+        var to = actors;
+        if (to != null) to.raftNode().tell(new RaftNode.PeerUnreachable(peer));
+    }
+
+    @Override
+    public void onUnsent(PeerMessage message) {
+        var to = actors;
+        if (to != null && message instanceof PeerMessage.Raft(Message.ForwardedProposal proposal))
+            to.raftNode().tell(new RaftNode.ProposalUnsent(proposal));
+    }
+
+    @Override
+    public void onReachability(Reachability reachability) {
+        var to = actors;
+        if (to != null) to.reachability().accept(reachability);
+    }
+
+    @Override
+    public boolean wasRemoved(long peer) {
+        return member.state().members().wasRemoved(peer);
+    }
+}

@@ -1,0 +1,222 @@
+package io.actd.actors.cluster;
+
+import io.actd.actors.api.MemberChange;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberConfig;
+import io.actd.protocol.Feature;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.membership.Attributes;
+import io.actd.protocol.membership.ClusterMemberAttrSetRequest;
+import io.actd.protocol.membership.ClusterVersionSetRequest;
+import java.util.ArrayList;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes this member's name and client URLs (spec M-2) and, on the leader, sets the cluster version (spec OP-53,
+ * MT-17). Both are proposed repeatedly until they are applied locally. By then everything committed earlier is applied
+ * too.
+ *
+ * <p>A member that replaces one with a lost disk starts as a learner and requests its own promotion. It counts as
+ * published only once it is a voter, so that clients never reach a learner there.
+ *
+ * <p>Sender: the guardian, at each leader change. Limits: one proposal of each kind at a time. A proposal without an
+ * outcome after one election timeout is repeated, which is harmless. That is necessary when a snapshot from the leader
+ * already contains the proposal, because this member then never applies it.
+ *
+ * <p>On failure: restarted. It then publishes everything again.
+ */
+public final class AttributePublisher extends AbstractMatchingBehavior<AttributePublisher.Command> {
+    /** Messages to this actor. */
+    public sealed interface Command {}
+
+    /** The leader has changed, or there is none. */
+    public enum LeaderChanged implements Command {
+        INSTANCE
+    }
+
+    private record Published(int attempt, Outcome outcome) implements Command {}
+
+    private record Promoted(Outcome outcome) implements Command {}
+
+    private record VersionSet(ServerVersion version, boolean initial, Outcome outcome) implements Command {}
+
+    /** Sent by the timer to retry unfinished work. */
+    private enum Tick implements Command {
+        INSTANCE
+    }
+
+    private static final int TICKS_PER_ELECTION_TIMEOUT = 4;
+
+    /** Ticks for which a new leader waits for peer versions that it does not know yet. */
+    private static final int VERSION_WAIT_TICKS = TICKS_PER_ELECTION_TIMEOUT;
+
+    private final MemberApi member;
+
+    private final MemberConfig config;
+    private final Runnable onPublished;
+    private boolean published;
+    private boolean publishing;
+    private boolean promoting;
+    private int ticksSincePromotion;
+
+    private boolean notified;
+    private int attempt;
+    private int ticksSinceAttempt;
+
+    private boolean settingVersion;
+    /** Ticks since the last leader change. */
+    private int ticks;
+
+    private AttributePublisher(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            MemberApi member,
+            MemberConfig config,
+            Runnable onPublished) {
+        super(context);
+        context.setLoggerName(AttributePublisher.class); // otherwise the logger is named after the timer scheduler
+        this.member = member;
+
+        this.config = config;
+        this.onPublished = onPublished;
+        timers.startTimerWithFixedDelay(Tick.INSTANCE, config.electionTimeout().dividedBy(TICKS_PER_ELECTION_TIMEOUT));
+        advance();
+    }
+
+    /** Creates the behavior. It runs {@code onPublished}, which must not block, once, and again after a restart. */
+    public static Behavior<Command> create(MemberApi member, MemberConfig config, Runnable onPublished) {
+        return Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new AttributePublisher(context, timers, member, config, onPublished)));
+    }
+
+    @Override
+    public Behavior<Command> onMessage(Command command) {
+        switch (command) {
+            case LeaderChanged changed -> {
+                ticks = 0;
+                advance();
+            }
+            case Tick tick -> {
+                ticks++;
+                if (publishing && ++ticksSinceAttempt >= TICKS_PER_ELECTION_TIMEOUT) publishing = false;
+                if (promoting && ++ticksSincePromotion >= TICKS_PER_ELECTION_TIMEOUT) promoting = false;
+                advance();
+            }
+            case Published result -> onPublished(result);
+            case Promoted result -> {
+                promoting = false;
+                if (result.outcome() instanceof Outcome.Success) advance(); // otherwise retried at the next tick
+            }
+            case VersionSet result -> onVersionSet(result);
+        }
+        return this;
+    }
+
+    private void advance() {
+        var status = member.status();
+        if (!published && !publishing && status.hasLeader()) publish();
+        if (published && !settingVersion && status.isLeader()) decideVersion();
+        if (!published || notified) return;
+        if (member.state().members().isAutoPromote(member.memberId())) {
+            if (!promoting && status.hasLeader()) promote();
+        } else {
+            notified = true;
+            onPublished.run();
+        }
+    }
+
+    private void promote() {
+        promoting = true;
+        ticksSincePromotion = 0;
+        var self = getContext().getSelf();
+        member.changeMembers(new MemberChange.Promote(member.memberId()), outcome -> self.tell(new Promoted(outcome)));
+    }
+
+    private void publish() {
+        publishing = true;
+        ticksSinceAttempt = 0;
+        int number = ++attempt;
+        var attributes = Attributes.newBuilder()
+                .setName(config.self().getName())
+                .addAllClientUrls(config.self().getClientURLsList());
+        var request = InternalRaftRequest.newBuilder()
+                .setClusterMemberAttrSet(ClusterMemberAttrSetRequest.newBuilder()
+                        .setMemberID(config.self().getID())
+                        .setMemberAttributes(attributes));
+        var self = getContext().getSelf();
+        member.propose(member.internalCommand(request), outcome -> self.tell(new Published(number, outcome)));
+    }
+
+    private void onPublished(Published result) {
+        if (published) return;
+        if (result.outcome() instanceof Outcome.Failure failure) {
+            if (result.attempt() != attempt) return;
+            publishing = false;
+            getContext()
+                    .getLog()
+                    .warn(
+                            "failed to publish local member to cluster through raft: {}",
+                            failure.error().text());
+            return;
+        }
+        published = true;
+        publishing = false;
+        getContext()
+                .getLog()
+                .atInfo()
+                .addKeyValue("local-member-id", Long.toHexString(config.self().getID()))
+                .addKeyValue(
+                        "local-member-attributes",
+                        config.self().getName() + " " + config.self().getClientURLsList())
+                .log("published local member to cluster through raft");
+        advance();
+    }
+
+    private void decideVersion() {
+        var table = member.state().members();
+        var current = table.version();
+        var known = new ArrayList<@Nullable ServerVersion>();
+        for (var one : table.all()) {
+            long id = one.getID();
+            if (id == member.memberId()) known.add(ServerVersion.parse(config.serverVersion()));
+            else known.add(member.connections().versionOf(id));
+        }
+        // Connected members report their version within half an election timeout; the rest may never start.
+        if (current == null && known.contains(null) && ticks < VERSION_WAIT_TICKS) return;
+        // Members that have bootstrapped in this mode support it, even if one fails before it says so.
+        if (current == null && config.reconfiguration().autoJoin())
+            known.replaceAll(version -> version == null ? ServerVersion.of(Feature.EXTENSIONS) : version);
+        var decided = ClusterVersionPolicy.of(current, known);
+        if (decided != null) setVersion(decided, current == null);
+    }
+
+    private void setVersion(ServerVersion version, boolean initial) {
+        settingVersion = true;
+        var request = InternalRaftRequest.newBuilder()
+                .setUnixMillis(member.state().proposalMillis(version)) // begins the map from times to revisions
+                .setClusterVersionSet(ClusterVersionSetRequest.newBuilder().setVer(version.toString()));
+        var self = getContext().getSelf();
+        // Only this leader may propose this version: a later leader may know more.
+        long term = member.status().term();
+        member.proposeInTerm(
+                term, member.internalCommand(request), outcome -> self.tell(new VersionSet(version, initial, outcome)));
+    }
+
+    private void onVersionSet(VersionSet result) {
+        settingVersion = false;
+        if (result.outcome() instanceof Outcome.Success) {
+            getContext()
+                    .getLog()
+                    .atInfo()
+                    .addKeyValue("cluster-version", result.version())
+                    .log(result.initial() ? "set initial cluster version" : "updated cluster version");
+        }
+    }
+}

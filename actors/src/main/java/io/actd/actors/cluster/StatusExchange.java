@@ -1,0 +1,88 @@
+package io.actd.actors.cluster;
+
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberConfig;
+import io.actd.actors.peer.PeerQueries;
+import io.actd.protocol.Feature;
+import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.extension.MemberStatus;
+import io.actd.protocol.peer.PeerProto;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Asks peers for their status, and answers their queries. Members do not announce their status periodically, because on a busy cluster
+ * the age of an announcement would look like lag. Thread-safe.
+ */
+public final class StatusExchange {
+    private final MemberApi member;
+    private final MemberConfig.Reconfiguration config;
+    private final PeerQueries queries;
+    private final Duration timeout;
+    private volatile boolean stopping;
+    private volatile boolean awaitsHandover;
+
+    /** Creates an exchange that answers queries from now on. */
+    public StatusExchange(MemberApi member, MemberConfig config, PeerQueries queries) {
+        this.member = member;
+        this.config = config.reconfiguration();
+        this.queries = queries;
+        this.timeout = config.electionTimeout(); // operators set it well above the round-trip time
+        queries.serve(PeerProto.StatusRequest.class, query -> CompletableFuture.completedStage(ownStatus()));
+    }
+
+    /** See {@link MemberApi#statusOf}. */
+    public CompletionStage<MemberStatus> statusOf(long id) {
+        if (id == member.memberId()) return CompletableFuture.completedStage(reported(ownStatus()));
+        if (!member.connections().isConnected(id) || !member.state().members().allows(Feature.EXTENSIONS))
+            return CompletableFuture.completedStage(unknown(id));
+        return queries.ask(id, PeerProto.StatusRequest.getDefaultInstance(), MemberStatus.class, timeout)
+                .thenApply(status -> status.map(StatusExchange::reported).orElseGet(() -> unknown(id)));
+    }
+
+    /** Returns whether the member has supplied this status itself. */
+    public static boolean hasResponded(MemberStatus status) {
+        return !status.getVersion().isEmpty();
+    }
+
+    /** Reports from now on that this member is shutting down, and whether it waits for votes to move first. */
+    public void reportStopping(boolean waits) {
+        awaitsHandover = waits;
+        stopping = true;
+    }
+
+    private MemberStatus ownStatus() {
+        return MemberStatus.newBuilder()
+                .setVersion(ServerVersion.ACTD)
+                .setAppliedIndex(member.state().appliedIndex())
+                .setZone(config.zone())
+                .setStopping(stopping)
+                .setAwaitsHandover(awaitsHandover)
+                .setProblem(problem())
+                .setManaged(config.autoJoin())
+                .build();
+    }
+
+    private String problem() {
+        if (member.state().isCorrupt()) return "its store is corrupt";
+        var shortage = member.shortage();
+        if (shortage != null) return shortage.reason();
+        return member.state().alarms().active(AlarmType.NONE).stream()
+                .filter(alarm -> alarm.getMemberID() == member.memberId())
+                .map(alarm -> "alarm " + alarm.getAlarm())
+                .findFirst()
+                .orElse("");
+    }
+
+    private static MemberStatus reported(MemberStatus status) {
+        return status.toBuilder().setReachable(true).build();
+    }
+
+    private MemberStatus unknown(long id) {
+        return MemberStatus.newBuilder()
+                .setReachable(member.connections().isConnected(id))
+                .build();
+    }
+}

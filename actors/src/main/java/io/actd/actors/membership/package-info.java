@@ -1,5 +1,0 @@
-/** The attributes, versions and status that members exchange, and the checks of membership changes. */
-@NullMarked
-package io.actd.actors.membership;
-
-import org.jspecify.annotations.NullMarked;

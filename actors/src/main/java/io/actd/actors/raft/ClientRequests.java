@@ -1,0 +1,189 @@
+package io.actd.actors.raft;
+
+import io.actd.actors.api.RaftStatus;
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.applier.PendingResponses;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.raft.Effect;
+import io.actd.raft.Entry;
+import io.actd.raft.Event;
+import io.actd.raft.Membership;
+import io.actd.raft.Message;
+import io.actd.raft.Payload;
+import io.actd.raft.Raft;
+import io.actd.statemachine.CommandPayload;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks client requests from their arrival until the Raft core has accepted them, and holds, retries or fails those
+ * that it drops. Methods that submit requests return the event for the core; they never call it.
+ */
+final class ClientRequests {
+    /** A read index that takes longer is counted as slow (spec OP-105). */
+    private static final long SLOW_READ_NANOS = 500_000_000;
+
+    private final RaftNodeDependencies dependencies;
+    private final PendingResponses pending;
+    final RequestBatcher batcher;
+    private final ForwardedProposals forwarded;
+    private final ConfChangeQueue changes;
+    final LeaderTransfers transfers;
+    private final ReadQueue reads = new ReadQueue();
+    private final TimeoutClassifier timeouts;
+
+    ClientRequests(RaftNodeDependencies dependencies) {
+        this.dependencies = dependencies;
+        this.pending = dependencies.pending();
+        this.batcher = new RequestBatcher(pending, dependencies.metrics());
+        this.forwarded = new ForwardedProposals(dependencies.memberId(), pending, dependencies.peers()::send);
+        this.changes = new ConfChangeQueue(pending, dependencies.memberId());
+        this.transfers = new LeaderTransfers(pending);
+        this.timeouts = new TimeoutClassifier(
+                dependencies.connections(),
+                dependencies.memberId(),
+                dependencies.config().electionTimeout().toNanos());
+    }
+
+    /** Requeues deferred proposals and resends lost ones. */
+    void tick(RaftStatus status) {
+        batcher.tick();
+        forwarded.tick(status, nanoTime());
+    }
+
+    // ---- submitting
+
+    /** Takes the batched proposals; null if there are none. */
+    @Nullable
+    Event takeProposals(long term) {
+        var proposals = batcher.takeProposals(term);
+        return proposals.isEmpty() ? null : new Event.Propose(Entry.Type.NORMAL, proposals);
+    }
+
+    /** Takes the batched reads; null if there are none. */
+    @Nullable
+    Event takeReads(long term) {
+        var batch = batcher.takeReads(term);
+        return batch.isEmpty() ? null : new Event.ReadIndex(reads.register(batch, term));
+    }
+
+    void addConfChange(RaftNode.ChangeMembers change) {
+        changes.add(ConfChangeProposal.local(change, nanoTime()));
+    }
+
+    /** Takes the next membership change; null if there is none or it was rejected. */
+    @Nullable
+    Event takeConfChange(Raft raft) {
+        var next = changes.next(raft);
+        return next == null ? null : new Event.Propose(Entry.Type.CONF_CHANGE, List.of(next));
+    }
+
+    /** Proposes again the commands that were lost with leaders of earlier terms (§8), which is now certain. */
+    void onTermStarted(long term) {
+        pending.takeLostBefore(term).forEach(batcher::add);
+    }
+
+    // ---- reads
+
+    /** Returns the reads of a batch whose read index is known; empty if they have expired. */
+    List<ReadTask> takeReadyReads(long readId) {
+        return reads.takeReady(readId);
+    }
+
+    /** Retries the reads if the leader stays or transfers its leadership. Otherwise they fail once the next one is known (spec RG-3). */
+    void onReadDropped(long readId) {
+        reads.takeDropped(readId).forEach(batcher::retry);
+    }
+
+    // ---- forwarded proposals
+
+    void onForwarded(Message.ForwardedProposal proposal) {
+        forwarded.onSent(proposal, nanoTime());
+    }
+
+    void onUnsent(Message.ForwardedProposal proposal) {
+        forwarded.reclaim(proposal).forEach(batcher::defer);
+    }
+
+    void onRejectedByLeader(PeerMessage.ProposalsRejected rejection) {
+        for (long requestId : rejection.requestIds()) {
+            // A request that is no longer proposed in that term may be on its way to a later leader.
+            if (!pending.isProposedIn(rejection.term(), requestId)) continue;
+            dependencies.metrics().proposalFailed();
+            pending.complete(requestId, Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+        }
+    }
+
+    // ---- dropped proposals
+
+    /** Holds or fails proposals that the Raft core dropped in {@code term}. */
+    void onProposalDropped(Effect.ProposalDropped dropped, long term) {
+        long self = dependencies.memberId();
+        if (dropped.from() != self && dropped.reason() == Effect.DropReason.LOG_FULL) {
+            var ids =
+                    dropped.payloads().stream().map(CommandPayload::requestIdOf).toList();
+            dependencies.peers().send(new PeerMessage.ProposalsRejected(self, dropped.from(), term, ids));
+            return;
+        }
+        for (Payload payload : dropped.payloads()) {
+            if (payload instanceof CommandPayload command) {
+                onDropped(command, dropped.reason());
+            } else if (payload instanceof ConfChangeProposal change) {
+                onDropped(change, dropped.reason());
+            } else if (dropped.reason() == Effect.DropReason.CONF_CHANGE_PENDING) {
+                // A forwarded change waits for the previous one, like a local change.
+                changes.add(ConfChangeProposal.forwarded(payload, nanoTime()));
+            }
+        }
+    }
+
+    private void onDropped(CommandPayload command, Effect.DropReason reason) {
+        switch (reason) {
+            case NO_LEADER -> batcher.hold(command);
+            case LOG_FULL -> batcher.reject(command, EtcdError.TOO_MANY_REQUESTS);
+            case CONF_CHANGE_PENDING, NOT_A_MEMBER -> batcher.reject(command, EtcdError.PROPOSAL_DROPPED);
+        }
+    }
+
+    private void onDropped(ConfChangeProposal change, Effect.DropReason reason) {
+        switch (reason) {
+            case NO_LEADER, CONF_CHANGE_PENDING -> changes.putBack(change); // spec M-6
+            case LOG_FULL -> reject(change, EtcdError.TOO_MANY_REQUESTS);
+            case NOT_A_MEMBER -> reject(change, EtcdError.PROPOSAL_DROPPED);
+        }
+    }
+
+    private void reject(ConfChangeProposal change, EtcdError error) {
+        changes.reject(change, error);
+        if (change.requestId() != 0) dependencies.metrics().proposalFailed();
+    }
+
+    // ---- timeouts
+
+    /** Records that a new leader has just become known. */
+    void onLeaderElected() {
+        timeouts.onLeaderElected(nanoTime());
+    }
+
+    /** Fails the requests that have exceeded the request timeout. Called at each tick, so no request needs a timer. */
+    void expire(RaftStatus status, Membership membership) {
+        long now = nanoTime();
+        long deadline = now - dependencies.config().requestTimeout().toNanos();
+
+        int slowReads = reads.countSlow(now - SLOW_READ_NANOS);
+        for (int i = 0; i < slowReads; i++) dependencies.metrics().slowReadIndex();
+        int lateReads = reads.expire(deadline, EtcdError.TIMEOUT) + batcher.expireReads(deadline, EtcdError.TIMEOUT);
+        for (int i = 0; i < lateReads; i++) dependencies.metrics().readIndexFailed();
+        int proposals = changes.expire(deadline, status.hasLeader() ? EtcdError.TIMEOUT : EtcdError.DEADLINE_EXCEEDED);
+        // Proposals that never reached the Raft core will not be applied (spec LM-1). All others still may be.
+        if (!status.hasLeader()) proposals += batcher.expireProposals(deadline, EtcdError.DEADLINE_EXCEEDED);
+        proposals += pending.expire(deadline, received -> timeouts.classify(received, now, status, membership));
+        for (int i = 0; i < proposals; i++) dependencies.metrics().proposalFailed();
+    }
+
+    private long nanoTime() {
+        return dependencies.environment().clock().nanoTime();
+    }
+}

@@ -1,0 +1,24 @@
+package io.actd.actors.raft;
+
+import io.actd.actors.api.MemberChange;
+import io.actd.raft.Payload;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A proposed membership change.
+ *
+ * @param change null if a peer forwarded it, which then responds to the client itself
+ * @param requestId the id of the local request, which waits in {@code PendingResponses}; 0 if the change was forwarded
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record ConfChangeProposal(@Nullable MemberChange change, long requestId, byte[] bytes, long receivedNanos)
+        implements Payload {
+    static ConfChangeProposal local(RaftNode.ChangeMembers request, long nowNanos) {
+        byte[] entry = request.change().toEntryData(request.requestId());
+        return new ConfChangeProposal(request.change(), request.requestId(), entry, nowNanos);
+    }
+
+    static ConfChangeProposal forwarded(Payload entry, long nowNanos) {
+        return new ConfChangeProposal(null, 0, entry.bytes(), nowNanos);
+    }
+}

@@ -1,0 +1,67 @@
+package io.actd.actors.raft;
+
+import io.actd.actors.member.MemberConfig;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.raft.Event;
+import io.actd.raft.SnapshotMetadata;
+import org.slf4j.Logger;
+
+/** Decides when applied entries are dropped from memory and when a snapshot record is written to the WAL. */
+final class LogCompactor {
+    /** Startup reads all entries after the last snapshot record into memory, so their bytes are bounded too. */
+    private static final long MAX_BYTES_BETWEEN_SNAPSHOTS = 4 << 20;
+
+    private final MemberConfig config;
+    private final WalQueue wal;
+    private final MemoryBudgets.Pool memory;
+    private final Logger log;
+
+    /** Index of the last snapshot record, written or queued. */
+    private long snapshotIndex;
+
+    /** Large entries cause many snapshot records per second, so not all of them are logged. */
+    private long loggedSnapshotIndex;
+
+    LogCompactor(MemberConfig config, WalQueue wal, MemoryBudgets.Pool memory, Logger log) {
+        this.config = config;
+        this.wal = wal;
+        this.memory = memory;
+        this.log = log;
+    }
+
+    /** Records that the log starts after this snapshot, which was recovered or installed. */
+    void onLogStart(SnapshotMetadata snapshot) {
+        snapshotIndex = snapshot.index();
+    }
+
+    /** Charges the in-memory log to its budget. */
+    void recordLogBytes(long bytes) {
+        memory.setUsedBytes(bytes);
+    }
+
+    /** Returns the event that compacts the in-memory log once the store is durable up to {@code snapshot}. */
+    Event compactEvent(SnapshotMetadata snapshot) {
+        return new Event.Compact(snapshot, config.catchupEntries(), memory.limitBytes());
+    }
+
+    /**
+     * Writes a snapshot record if enough entries or bytes have been appended since the last one.
+     *
+     * @param retainAfterIndex peers still need the entries after this index
+     */
+    void saveIfDue(SnapshotMetadata snapshot, long retainAfterIndex) {
+        boolean due = snapshot.index() - snapshotIndex >= config.snapshotCount()
+                || wal.bytesSinceSnapshot() >= Math.min(MAX_BYTES_BETWEEN_SNAPSHOTS, memory.limitBytes());
+        if (!due || snapshot.index() <= snapshotIndex) return;
+        snapshotIndex = snapshot.index();
+        wal.add(snapshot, Math.min(snapshot.index() - config.catchupEntries(), retainAfterIndex));
+        wal.writeNext();
+    }
+
+    /** Logs a durable snapshot record, at most once per snapshot count (spec OP-89). */
+    void onSaved(SnapshotMetadata snapshot) {
+        if (snapshot.index() - loggedSnapshotIndex < config.snapshotCount()) return;
+        loggedSnapshotIndex = snapshot.index();
+        log.atInfo().addKeyValue("snapshot-index", snapshot.index()).log("saved snapshot to disk");
+    }
+}

@@ -1,0 +1,313 @@
+package io.actd.actors.raft;
+
+import com.google.common.collect.Sets;
+import io.actd.actors.api.LogMemory;
+import io.actd.actors.api.MemberEvent;
+import io.actd.actors.api.RaftStatus;
+import io.actd.actors.applier.Applier;
+import io.actd.actors.lease.Lessor;
+import io.actd.actors.snapshot.SnapshotSender;
+import io.actd.actors.wal.WalWriter;
+import io.actd.protocol.EtcdError;
+import io.actd.raft.Entry;
+import io.actd.raft.Event;
+import io.actd.raft.Message;
+import io.actd.raft.Raft;
+import io.actd.raft.RecoveredState;
+import io.actd.raft.SnapshotMetadata;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Owns the Raft core and turns the {@link RaftNode}'s messages into events for it. After each event it publishes the
+ * status and passes the effects to the {@link EffectExecutor}. The node keeps one instance across its roles.
+ */
+final class RaftDriver {
+    private final ActorRef<RaftNode.Command> self;
+    private final RaftNodeDependencies dependencies;
+    private final ActorRef<Applier.Command> applier;
+    private final WalQueue wal;
+    private final ClientRequests requests;
+    private final EffectExecutor effects;
+    private final StatusPublisher publisher;
+    private final LogCompactor compactor;
+    private final ProposalDeduplicator deduplicator = new ProposalDeduplicator();
+    private final HeldProposals held;
+    private final LivenessAnnouncer announcer;
+    private final InitialTickAdvance tickAdvance;
+    private final TickCoalescer tickCoalescer;
+
+    /** The peers that have asked for a snapshot, until it is sent. */
+    private final Set<Long> corruptPeers = new HashSet<>();
+
+    private @Nullable Raft raft;
+
+    RaftDriver(
+            ActorContext<RaftNode.Command> context,
+            RaftNodeDependencies dependencies,
+            ActorRef<WalWriter.Append> walWriter,
+            ActorRef<Applier.Command> applier) {
+        var config = dependencies.config();
+        var environment = dependencies.environment();
+        var log = context.getLog();
+        this.self = context.getSelf();
+        this.dependencies = dependencies;
+        this.applier = applier;
+        this.wal = new WalQueue(walWriter);
+        this.requests = new ClientRequests(dependencies);
+        this.effects = new EffectExecutor(context, dependencies, requests, wal, applier);
+        this.publisher = new StatusPublisher(dependencies.memberId(), dependencies.onStatus(), log);
+        this.compactor = new LogCompactor(config, wal, environment.memory().of(LogMemory.ENTRIES), log);
+        this.held = new HeldProposals(
+                dependencies.raft().maxInflightBytes(), peer -> raft().mayNeedSnapshot(peer), this::appendForwarded);
+        this.announcer = new LivenessAnnouncer(dependencies);
+        this.tickAdvance = InitialTickAdvance.of(dependencies, log);
+        this.tickCoalescer = new TickCoalescer(environment.clock(), config.heartbeat());
+    }
+
+    RequestBatcher batcher() {
+        return requests.batcher;
+    }
+
+    RaftStatus status() {
+        return publisher.status();
+    }
+
+    private Raft raft() {
+        return Objects.requireNonNull(raft, "WAL is not recovered yet");
+    }
+
+    /** Creates the Raft core from the WAL and the applied state, and applies the committed but unapplied entries. */
+    void start(WalWriter.Recovered log) {
+        var state = dependencies.state();
+        var recovered = new RecoveredState(
+                log.hardState(), log.snapshot(), log.entries(), state.membership(), state.appliedIndex());
+        raft = new Raft(
+                dependencies.raft(), recovered, dependencies.environment().random());
+        compactor.onLogStart(log.snapshot());
+        wal.onRecovered(log.hardState(), raft.logBytes());
+        dependencies.onMembershipChange().run();
+        feed(new Event.Tick());
+        campaignIfAlone();
+    }
+
+    /** Handles the commands that are the same in every role. */
+    void on(RaftNode.Shared command) {
+        switch (command) {
+            case RaftNode.Receive receive -> onReceive(receive.message());
+            case RaftNode.ProposalResent resent -> onResent(resent.proposal());
+            case RaftNode.ProposalUnsent unsent -> requests.onUnsent(unsent.proposal());
+            case RaftNode.ProposalsRejected rejected -> requests.onRejectedByLeader(rejected.rejection());
+            case RaftNode.PeerUnreachable unreachable -> feed(new Event.PeerUnreachable(unreachable.peer()));
+            case RaftNode.PeerLeft left -> requests.transfers.complete(left.peer(), false);
+            case RaftNode.SubmitBatch submit -> submitBatch();
+            case RaftNode.ProposeInTerm propose -> onProposeInTerm(propose);
+            case RaftNode.ChangeMembers change -> onChangeMembers(change);
+            case RaftNode.TransferLeadership transfer -> onTransferLeadership(transfer);
+            case RaftNode.FindReplicas find -> find.reply().accept(replicasOf(find.index()));
+            case RaftNode.FromWalWriter(WalWriter.Persisted persisted) -> onPersisted(persisted.batchId());
+            case RaftNode.FromWalWriter(WalWriter.Recovered again) ->
+                throw new IllegalStateException("WAL was recovered twice");
+            case RaftNode.FromWalReader(Event.LogRead read) -> feed(read);
+            case RaftNode.FromApplier(Applier.AppliedTo applied) -> onApplied(applied);
+            case RaftNode.FromApplier(Applier.TermStarted started) -> requests.onTermStarted(started.term());
+            case RaftNode.FromApplier(Applier.StoreDurable durable) -> onStoreDurable(durable.snapshot());
+            case RaftNode.FromSender from -> onSnapshotSent(from.finished());
+            case RaftNode.FromReceiver from -> feed(effects.installer.onOpenResponse(from.response()));
+            case RaftNode.SnapshotAcknowledged acknowledged -> effects.senders.onAck(acknowledged.ack());
+            case RaftNode.SendSnapshot send -> onSendSnapshot(send.peer());
+            case RaftNode.ReplaceStore replace -> applier.tell(new Applier.Replace(replace.snapshot()));
+            case RaftNode.CommitNotificationDue due -> effects.notifier.sendDue();
+            case RaftNode.Tick tick -> onTick();
+        }
+        held.release(); // if this member no longer leads, the core ignores them
+    }
+
+    /** Runs one event through the core; does nothing for null. */
+    private void feed(@Nullable Event event) {
+        if (event == null) return;
+        var results = raft().on(event);
+        // Publish first: this member must know its new status before its peers do.
+        if (publisher.publish(raft())) requests.onLeaderElected();
+        effects.execute(results, status());
+    }
+
+    // ---- leadership
+
+    /** A single voter need not wait for an election timeout (spec OP-31). */
+    private void campaignIfAlone() {
+        var voters = raft().membership().voters();
+        if (voters.size() == 1 && voters.contains(dependencies.memberId()) && raft().leader() == 0) {
+            feed(new Event.Campaign());
+        }
+    }
+
+    private Set<Long> replicasOf(long index) {
+        var membership = raft().membership();
+        return Sets.union(membership.voters(), membership.learners()).stream()
+                .filter(member -> raft().matchIndex(member).orElse(-1) >= index)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    void startLeading() {
+        dependencies.applier().lessor().tell(new Lessor.Promoted(status().term()));
+    }
+
+    void stopLeading() {
+        effects.stopLeading();
+        corruptPeers.clear();
+        dependencies.applier().lessor().tell(Lessor.Demoted.INSTANCE);
+    }
+
+    // ---- peer messages
+
+    private void onReceive(Message message) {
+        if (message instanceof Message.HeartbeatResponse response) {
+            effects.heartbeats.onResponse(response);
+            dependencies.connections().recordHeartbeatResponse(response.from());
+        }
+        if (message instanceof Message.TimeoutNow) onCampaign(message.term() + 1, true);
+        if (message instanceof Message.RequestVote vote && !vote.preVote())
+            onCampaign(vote.term(), vote.leadershipTransfer());
+        if (!(message instanceof Message.ForwardedProposal proposal)) feed(new Event.Receive(message));
+        else if (!status().isLeader() || deduplicator.accept(proposal, false)) submitForwarded(proposal);
+    }
+
+    private void onCampaign(long term, boolean isTransfer) {
+        if (isTransfer) batcher().onLeadershipTransfer(term);
+        dependencies.listener().onEvent(new MemberEvent.ElectionStarted(term, isTransfer));
+    }
+
+    private void onResent(Message.ForwardedProposal proposal) {
+        if (status().isLeader() && deduplicator.accept(proposal, true)) submitForwarded(proposal);
+    }
+
+    private void submitForwarded(Message.ForwardedProposal proposal) {
+        // The cluster may need a membership change, whether or not its proposer ever catches up.
+        if (proposal.type() == Entry.Type.CONF_CHANGE) appendForwarded(proposal);
+        else held.submit(proposal, dependencies.environment().clock().nanoTime());
+    }
+
+    private void appendForwarded(Message.ForwardedProposal proposal) {
+        feed(new Event.Receive(proposal));
+        if (status().isLeader()) {
+            effects.notifier.onProposalForwarded(
+                    proposal.from(), raft().lastEntry().index());
+        }
+    }
+
+    // ---- client requests
+
+    /** Schedules submission of the batched requests after the messages that are now in the mailbox. */
+    void scheduleBatch() {
+        if (status().hasLeader() && batcher().scheduleBatch()) self.tell(RaftNode.SubmitBatch.INSTANCE);
+    }
+
+    private void submitBatch() {
+        batcher().onBatchStarted();
+        if (!status().hasLeader()) return;
+        feed(requests.takeProposals(status().term()));
+        // A replica gets no vote requests, so it cannot tell a transfer from a failover.
+        if (dependencies.state().members().isReplica(dependencies.memberId()))
+            batcher().onLeadershipTransfer(status().term());
+        feed(requests.takeReads(status().term()));
+    }
+
+    private void onProposeInTerm(RaftNode.ProposeInTerm propose) {
+        if (status().isLeader() && status().term() == propose.term()) {
+            feed(new Event.Propose(Entry.Type.NORMAL, List.of(propose.command())));
+        } else {
+            batcher().reject(propose.command(), EtcdError.LEADER_CHANGED);
+        }
+    }
+
+    /** Queues a membership change and submits the next one. May be called before {@link #start}. */
+    void onChangeMembers(RaftNode.ChangeMembers change) {
+        requests.addConfChange(change);
+        submitNextConfChange();
+    }
+
+    private void submitNextConfChange() {
+        if (status().hasLeader()) feed(requests.takeConfChange(raft()));
+    }
+
+    /** Starts or rejects a leadership transfer. May be called before {@link #start}. */
+    void onTransferLeadership(RaftNode.TransferLeadership request) {
+        if (!status().isLeader()) {
+            requests.transfers.reject(request, EtcdError.NOT_LEADER);
+        } else if (!raft().membership().isVoter(request.to())) {
+            requests.transfers.reject(request, EtcdError.BAD_TRANSFEREE);
+        } else {
+            requests.transfers.add(request);
+            feed(new Event.TransferLeadership(request.to()));
+        }
+    }
+
+    // ---- WAL, applier and snapshots
+
+    private void onPersisted(long batchId) {
+        var batch = wal.onPersisted(batchId);
+        batch.thenSend().forEach(effects::send);
+        if (batch.saved() != null) compactor.onSaved(batch.saved());
+        if (batch.restart() != null) {
+            compactor.onLogStart(batch.restart());
+            feed(effects.installer.onPersisted(batch.restart()));
+        }
+        if (!batch.lastIds().isEmpty())
+            dependencies.metrics().persisted(batch.lastIds().getLast().index());
+        for (var last : batch.lastIds()) feed(new Event.Persisted(last));
+    }
+
+    private void onApplied(Applier.AppliedTo applied) {
+        feed(new Event.Applied(applied.index()));
+        if (applied.membership() == null) return;
+        effects.notifier.flush(); // while a removed member is still reachable
+        feed(new Event.MembershipApplied(applied.index(), applied.membership()));
+        dependencies.onMembershipChange().run();
+        campaignIfAlone();
+        submitNextConfChange();
+    }
+
+    private void onStoreDurable(SnapshotMetadata snapshot) {
+        feed(compactor.compactEvent(snapshot));
+        compactor.saveIfDue(snapshot, raft().retainAfterIndex());
+    }
+
+    private void onSendSnapshot(long peer) {
+        if (status().isLeader() && !dependencies.state().isCorrupt()) {
+            corruptPeers.add(peer);
+            effects.senders.startIfIdle(peer);
+        }
+    }
+
+    private void onSnapshotSent(SnapshotSender.Finished finished) {
+        if (effects.senders.onFinished(finished)) {
+            boolean corrupt = corruptPeers.remove(finished.peer());
+            dependencies
+                    .listener()
+                    .onEvent(new MemberEvent.SnapshotSent(finished.peer(), finished.delivered(), corrupt));
+            feed(new Event.SnapshotSent(finished.peer(), finished.metadata(), finished.delivered()));
+        }
+    }
+
+    // ---- time
+
+    private void onTick() {
+        if (!tickCoalescer.acceptTick()) return;
+        compactor.recordLogBytes(raft().logBytes());
+        requests.tick(status());
+        int ticks = 1 + tickAdvance.ticksToSkip(status(), raft().membership());
+        for (int i = 0; i < ticks; i++) feed(new Event.Tick());
+        announcer.tick(status(), raft().membership());
+        submitNextConfChange();
+        requests.expire(status(), raft().membership());
+        held.expire(dependencies.environment().clock().nanoTime()
+                - dependencies.config().requestTimeout().toNanos());
+    }
+}

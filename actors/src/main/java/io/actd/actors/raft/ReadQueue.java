@@ -1,0 +1,83 @@
+package io.actd.actors.raft;
+
+import io.actd.actors.api.ReadTask;
+import io.actd.protocol.EtcdError;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads that wait for their read index. The Raft core knows each batch of reads by a single id. */
+final class ReadQueue {
+    /** Reads that were submitted together, in one term. */
+    private static final class Batch {
+        final List<RaftNode.Read> reads;
+        final long term;
+        boolean countedSlow;
+
+        Batch(List<RaftNode.Read> reads, long term) {
+            this.reads = reads;
+            this.term = term;
+        }
+    }
+
+    private final Map<Long, Batch> pending = new HashMap<>();
+    private long lastReadId;
+
+    /** Registers a batch submitted in {@code term} and returns its id. */
+    long register(List<RaftNode.Read> reads, long term) {
+        pending.put(++lastReadId, new Batch(reads, term));
+        return lastReadId;
+    }
+
+    /** Removes a batch whose read index is known and returns its tasks; empty if they have expired meanwhile. */
+    List<ReadTask> takeReady(long readId) {
+        var batch = pending.remove(readId);
+        if (batch == null) return List.of();
+        var tasks = new ArrayList<ReadTask>(batch.reads.size());
+        for (var read : batch.reads) tasks.add(read.task());
+        return tasks;
+    }
+
+    /** Removes a batch that the Raft core dropped and returns its reads, tagged with the term of this attempt. */
+    List<RaftNode.Read> takeDropped(long readId) {
+        var batch = pending.remove(readId);
+        if (batch == null) return List.of();
+        var reads = new ArrayList<RaftNode.Read>(batch.reads.size());
+        for (var read : batch.reads) reads.add(read.attemptedIn(batch.term));
+        return reads;
+    }
+
+    /** Counts the batches received before {@code cutoffNanos}; each is counted only once. */
+    int countSlow(long cutoffNanos) {
+        int slow = 0;
+        for (var batch : pending.values()) {
+            if (batch.countedSlow || batch.reads.getFirst().receivedNanos() - cutoffNanos >= 0) continue;
+            batch.countedSlow = true;
+            slow++;
+        }
+        return slow;
+    }
+
+    /** Fails the reads received before {@code cutoffNanos} and returns their number. */
+    int expire(long cutoffNanos, EtcdError error) {
+        int expired = 0;
+        var batches = pending.values().iterator();
+        while (batches.hasNext()) {
+            var batch = batches.next().reads;
+            expired += expire(batch, cutoffNanos, error);
+            if (batch.isEmpty()) batches.remove();
+        }
+        return expired;
+    }
+
+    static int expire(List<RaftNode.Read> reads, long cutoffNanos, EtcdError error) {
+        int before = reads.size();
+        reads.removeIf(read -> {
+            boolean late = read.receivedNanos() - cutoffNanos < 0;
+            if (late) read.task().reject(error);
+            return late;
+        });
+        return before - reads.size();
+    }
+}

@@ -1,0 +1,136 @@
+package io.actd.actors.raft;
+
+import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.applier.PendingResponses;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.raft.Payload;
+import io.actd.statemachine.CommandPayload;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Batches client requests for the Raft core: requests that are in the mailbox together form one batch. While no leader
+ * is known, up to {@link #MAX_HELD} proposals are held.
+ */
+final class RequestBatcher {
+    static final int MAX_HELD = 4096;
+
+    private final PendingResponses pending;
+    private final MemberMetrics metrics;
+    private boolean batchScheduled;
+    private List<Payload> proposals = new ArrayList<>();
+    private List<RaftNode.Read> reads = new ArrayList<>();
+    private boolean hasRetriedReads;
+
+    /** The last term whose election was requested by the previous leader, 0 if none. */
+    private long transferTerm;
+    /** Proposals to add to the batch on the next tick. */
+    private final List<CommandPayload> deferred = new ArrayList<>();
+
+    RequestBatcher(PendingResponses pending, MemberMetrics metrics) {
+        this.pending = pending;
+        this.metrics = metrics;
+    }
+
+    void add(CommandPayload command) {
+        proposals.add(command);
+    }
+
+    void add(RaftNode.Read read) {
+        reads.add(read);
+    }
+
+    /** Holds a proposal until a leader is known (spec LM-1). */
+    void hold(CommandPayload command) {
+        pending.setProposalTerm(command.requestId(), 0);
+        if (proposals.size() < MAX_HELD) proposals.add(command);
+        else reject(command, EtcdError.TOO_MANY_REQUESTS);
+    }
+
+    /**
+     * Requeues a proposal that is in no log and not in flight to a leader. It waits for the next {@link #tick}, because
+     * immediate retries against a full send queue would keep this actor spinning.
+     */
+    void defer(CommandPayload command) {
+        pending.setProposalTerm(command.requestId(), 0);
+        deferred.add(command);
+    }
+
+    void tick() {
+        proposals.addAll(deferred);
+        deferred.clear();
+    }
+
+    /** Requeues a read that the leader did not confirm. */
+    void retry(RaftNode.Read read) {
+        reads.add(read);
+        hasRetriedReads = true;
+    }
+
+    /** Records that the election of {@code term} is a leadership transfer, which fails no read. */
+    void onLeadershipTransfer(long term) {
+        transferTerm = Math.max(transferTerm, term);
+    }
+
+    void reject(CommandPayload command, EtcdError error) {
+        metrics.proposalFailed();
+        pending.complete(command.requestId(), Outcome.failure(error));
+    }
+
+    /** Removes and returns all batched proposals, recording that they are submitted in {@code term}. */
+    List<Payload> takeProposals(long term) {
+        var taken = proposals;
+        for (var payload : taken) {
+            if (payload instanceof CommandPayload command) pending.setProposalTerm(command.requestId(), term);
+        }
+        proposals = new ArrayList<>(taken.size());
+        return taken;
+    }
+
+    /**
+     * Removes and returns the batched reads. Rejects those attempted in another term, because the leader has changed
+     * (spec RG-3), unless it has changed by a transfer.
+     */
+    List<RaftNode.Read> takeReads(long term) {
+        var taken = reads;
+        reads = new ArrayList<>(taken.size());
+        if (hasRetriedReads) {
+            hasRetriedReads = false;
+            taken.removeIf(read -> {
+                boolean leaderChanged =
+                        read.attemptedTerm() != 0 && read.attemptedTerm() != term && term != transferTerm;
+                if (leaderChanged) read.task().reject(EtcdError.LEADER_CHANGED);
+                return leaderChanged;
+            });
+        }
+        return taken;
+    }
+
+    /**
+     * Fails the batched proposals received before {@code cutoffNanos}, which are then never submitted. Returns their
+     * number.
+     */
+    int expireProposals(long cutoffNanos, EtcdError error) {
+        int before = proposals.size();
+        proposals.removeIf(payload ->
+                payload instanceof CommandPayload command && pending.expire(command.requestId(), cutoffNanos, error));
+        return before - proposals.size();
+    }
+
+    /** Fails the batched reads received before {@code cutoffNanos} and returns their number. */
+    int expireReads(long cutoffNanos, EtcdError error) {
+        return ReadQueue.expire(reads, cutoffNanos, error);
+    }
+
+    /** Marks a batch as scheduled. Returns false if there are no requests or a batch is already scheduled. */
+    boolean scheduleBatch() {
+        if (batchScheduled || (proposals.isEmpty() && reads.isEmpty())) return false;
+        batchScheduled = true;
+        return true;
+    }
+
+    void onBatchStarted() {
+        batchScheduled = false;
+    }
+}

@@ -1,0 +1,177 @@
+package io.actd.actors.raft;
+
+import io.actd.actors.wal.WalWriter;
+import io.actd.persistence.wal.WalBatch;
+import io.actd.raft.Effect;
+import io.actd.raft.Entry;
+import io.actd.raft.EntryId;
+import io.actd.raft.HardState;
+import io.actd.raft.Message;
+import io.actd.raft.SnapshotMetadata;
+import io.actd.raft.invariant.Invariant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Batches WAL writes (group commit). One batch is in flight at the {@link WalWriter} while the next accumulates here.
+ * Messages that depend on a batch are held until it is durable.
+ */
+final class WalQueue {
+    /**
+     * A batch that is being written.
+     *
+     * @param lastIds the last entry id of each {@link Effect.Persist} in the batch, reported to the Raft core once it
+     *     is durable
+     * @param thenSend messages to send once it is durable
+     * @param saved the snapshot metadata written with it, null if none
+     * @param restart the same metadata if the log restarts after that snapshot, otherwise null
+     */
+    record InFlightBatch(
+            List<EntryId> lastIds,
+            List<Message> thenSend,
+            @Nullable SnapshotMetadata saved,
+            @Nullable SnapshotMetadata restart) {}
+
+    private static final class BatchBuilder {
+        final List<Entry> entries;
+        final List<EntryId> lastIds = new ArrayList<>();
+        final List<Message> thenSend = new ArrayList<>();
+
+        @Nullable
+        HardState hardState;
+
+        @Nullable
+        SnapshotMetadata snapshot;
+
+        /** Peers may still need entries from this index on to be read from disk. */
+        long keepFromIndex = Long.MAX_VALUE;
+
+        boolean restarts;
+        boolean mustSync;
+
+        BatchBuilder(int expectedEntries) {
+            entries = new ArrayList<>(expectedEntries);
+        }
+
+        boolean isEmpty() {
+            return entries.isEmpty() && lastIds.isEmpty() && hardState == null && snapshot == null;
+        }
+
+        WalBatch batch() {
+            return new WalBatch(entries, hardState, snapshot, true, keepFromIndex);
+        }
+
+        InFlightBatch inFlight() {
+            return new InFlightBatch(lastIds, thenSend, snapshot, restarts ? snapshot : null);
+        }
+    }
+
+    private final ActorRef<WalWriter.Append> writer;
+    /** Batches to write separately, before the open one. */
+    private final Deque<BatchBuilder> sealed = new ArrayDeque<>();
+
+    private BatchBuilder open = new BatchBuilder(0);
+    private @Nullable InFlightBatch inFlight;
+    private long batchId;
+    /** The latest hard state, written or queued. */
+    private HardState hardState = HardState.ZERO;
+    /**
+     * Index of the last installed snapshot. The saved commit index never drops below it, which would invalidate the
+     * snapshot record.
+     */
+    private long restartIndex;
+    /** Bytes of the entries added since the last snapshot record. */
+    private long bytesSinceSnapshot;
+
+    WalQueue(ActorRef<WalWriter.Append> writer) {
+        this.writer = writer;
+    }
+
+    /** Initializes the queue with the state recovered from the WAL. */
+    void onRecovered(HardState state, long bytesAfterSnapshot) {
+        hardState = state;
+        bytesSinceSnapshot = bytesAfterSnapshot;
+    }
+
+    void add(Effect.Persist persist) {
+        var entries = open.entries;
+        for (var entry : persist.entries()) {
+            // An overwritten suffix that is still queued need not be written.
+            while (!entries.isEmpty() && entries.getLast().index() >= entry.index()) entries.removeLast();
+            entries.add(entry);
+            bytesSinceSnapshot += entry.sizeBytes();
+        }
+        if (persist.hardState() != null) {
+            hardState = withMinCommitIndex(persist.hardState(), restartIndex);
+            open.hardState = hardState;
+        }
+        open.lastIds.add(persist.last());
+        open.thenSend.addAll(persist.thenSend());
+        open.mustSync |= persist.mustSync();
+    }
+
+    /**
+     * Queues a snapshot record: the store holds all entries up to it. The log still contains the snapshot's last entry.
+     *
+     * @param keepFromIndex entries from this index on may still be read back
+     */
+    void add(SnapshotMetadata snapshot, long keepFromIndex) {
+        bytesSinceSnapshot = 0;
+        open.snapshot = snapshot;
+        open.keepFromIndex = keepFromIndex;
+        open.mustSync = true;
+    }
+
+    /**
+     * Queues the record of a snapshot received from the leader, after which the log restarts. Later entries come from a
+     * leader that has the snapshot's entries, so they never conflict with it (Leader Completeness, §5.4).
+     */
+    void restart(SnapshotMetadata snapshot) {
+        if (!open.isEmpty()) sealed.add(open);
+        restartIndex = snapshot.index();
+        hardState = withMinCommitIndex(hardState, restartIndex);
+        var restart = new BatchBuilder(0);
+        restart.snapshot = snapshot;
+        restart.hardState = hardState;
+        restart.restarts = true;
+        sealed.add(restart);
+        open = new BatchBuilder(0);
+    }
+
+    long bytesSinceSnapshot() {
+        return bytesSinceSnapshot;
+    }
+
+    private static HardState withMinCommitIndex(HardState state, long minIndex) {
+        return state.commitIndex() >= minIndex ? state : new HardState(state.currentTerm(), state.votedFor(), minIndex);
+    }
+
+    /**
+     * Sends the next batch if the writer is idle. A commit index change alone waits for a batch that must be synced.
+     */
+    void writeNext() {
+        if (inFlight != null) return;
+        var next = sealed.poll();
+        if (next == null) {
+            if (!open.mustSync) return;
+            next = open;
+            open = new BatchBuilder(next.entries.size());
+        }
+        inFlight = next.inFlight();
+        writer.tell(new WalWriter.Append(next.batch(), ++batchId));
+    }
+
+    /** Completes and returns the in-flight batch, and sends the next. */
+    InFlightBatch onPersisted(long persistedBatchId) {
+        var done = inFlight;
+        Invariant.check(done != null && persistedBatchId == batchId, "one-batch-in-flight", persistedBatchId, batchId);
+        inFlight = null;
+        writeNext();
+        return Objects.requireNonNull(done);
+    }
+}

@@ -1,5 +1,0 @@
-/** The actor that runs Raft: one behavior per role, and the classes that execute the Raft core's effects. */
-@NullMarked
-package io.actd.actors.role;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.actors.raft;
+
+import org.jspecify.annotations.NullMarked;
