@@ -64,12 +64,12 @@ final class HttpReplayer implements AutoCloseable {
 
     private void replay() throws Exception {
         int number = 0;
-        // No lease expires before the step that waits for the deletion of its keys.
-        clock.setPaused(scenario.findValuesAsText("path").contains("/v3/lease/grant")
-                && scenario.get("steps").valueStream().anyMatch(HttpReplayer::awaitsDeletion));
+        // The member's time passes only while a step waits for a deletion, so no lease expires early on a slow machine.
+        boolean paused = scenario.findValuesAsText("path").contains("/v3/lease/grant")
+                && scenario.get("steps").valueStream().noneMatch(step -> step.has("after"));
         for (var step : scenario.get("steps")) {
             var where = "step " + ++number + " " + step;
-            if (awaitsDeletion(step)) clock.setPaused(false);
+            clock.setPaused(paused && !awaitsDeletion(step));
             if (step.has("after")) waitFor(step.get("after").asDouble());
             try {
                 if (step.has("stream")) stream(step);

@@ -3,10 +3,11 @@ package io.actd.grpc.recorded;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** All requests that Patroni sends to etcd's gateway. */
-@Isolated("its leases expire after two seconds")
+@Execution(ExecutionMode.CONCURRENT)
 class RecordedPatroniTest {
     @TestFactory
     Stream<DynamicTest> patroniRequests_matchEtcd() throws Exception {
