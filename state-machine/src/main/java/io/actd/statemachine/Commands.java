@@ -5,7 +5,6 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RangeResponse;
-import io.actd.raft.Effect;
 import io.actd.statemachine.alarm.AlarmChange;
 import io.actd.statemachine.auth.AuthCommand;
 import io.actd.statemachine.auth.RoleCommands;

@@ -22,7 +22,6 @@ import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.membership.ClusterVersionSetRequest;
-import io.actd.raft.Effect;
 import io.actd.statemachine.kv.Put;
 import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.operation.Command;

@@ -12,7 +12,6 @@ import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.extension.MembershipSetRequest;
 import io.actd.protocol.extension.MembershipSetResponse;
 import io.actd.protocol.extension.MembershipSettings;
-import io.actd.raft.Effect;
 import io.actd.statemachine.cluster.ClusterCommands;
 import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.operation.Command;

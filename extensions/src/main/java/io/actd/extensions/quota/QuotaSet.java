@@ -5,7 +5,6 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.extension.Quota;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.QuotaSetResponse;
-import io.actd.raft.Effect;
 import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;

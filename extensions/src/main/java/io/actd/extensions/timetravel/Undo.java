@@ -9,7 +9,6 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.mvcc.Event;
-import io.actd.raft.Effect;
 import io.actd.statemachine.alarm.AlarmTable;
 import io.actd.statemachine.kv.Put;
 import io.actd.statemachine.lease.LeaseTable;

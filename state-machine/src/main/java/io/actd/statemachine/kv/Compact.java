@@ -4,7 +4,6 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.CompactionResponse;
-import io.actd.raft.Effect;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;

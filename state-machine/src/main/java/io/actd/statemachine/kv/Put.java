@@ -9,7 +9,6 @@ import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RequestOp;
-import io.actd.raft.Effect;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;

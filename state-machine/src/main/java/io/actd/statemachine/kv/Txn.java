@@ -10,7 +10,6 @@ import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
-import io.actd.raft.Effect;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;

@@ -4,7 +4,6 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrantResponse;
-import io.actd.raft.Effect;
 import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
