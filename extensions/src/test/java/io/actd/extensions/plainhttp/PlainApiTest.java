@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.extensions.ExtensionServer;
+import io.actd.extensions.requestid.RequestIdExtension;
 import io.actd.grpc.TestCalls;
 import io.actd.grpc.TestServer;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
@@ -36,7 +37,8 @@ class PlainApiTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        server = ExtensionServer.start(dir, new TestServer.Options(), Map.of(), new PlainHttpExtension());
+        server = ExtensionServer.start(
+                dir, new TestServer.Options(), Map.of(), new RequestIdExtension(), new PlainHttpExtension());
         grpc = new TestCalls(server);
         client = PlainClient.of(server);
     }

@@ -54,6 +54,9 @@ class BadInputIT {
     private static ServerProcess server;
     private static long memoryAtStart;
 
+    /** The memory of the request that reads the metric. */
+    private static double scrapeBytes;
+
     @BeforeAll
     static void startServer() {
         // With a small heap, a leak soon exhausts the memory and terminates the process.
@@ -61,6 +64,7 @@ class BadInputIT {
                 SERVERS.configure(ServerUnderTest.underTest()).withEnvironment(Map.of("ACTD_JAVA_OPTS", "-Xmx512m"));
         server = SERVERS.launch(config).awaitReady();
         memoryAtStart = memory();
+        if (ServerUnderTest.underTest() == ServerUnderTest.ACTD) scrapeBytes = metric(PARTIAL_REQUESTS);
     }
 
     @AfterEach
@@ -208,7 +212,7 @@ class BadInputIT {
         Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no memory budgets");
         int calls = 200;
         int sentBytes = 10_000;
-        Await.until("earlier requests are released", () -> metric(PARTIAL_REQUESTS) == 0);
+        Await.until("earlier requests are released", () -> metric(PARTIAL_REQUESTS) <= scrapeBytes);
         double descriptors = metric("process_open_fds");
         double connectionBytes = metric(CONNECTIONS);
         List<RawHttp2> clients = new ArrayList<>();
@@ -224,7 +228,7 @@ class BadInputIT {
             clients.forEach(RawHttp2::reset);
         }
 
-        Await.until("the requests are released", () -> metric(PARTIAL_REQUESTS) == 0);
+        Await.until("the requests are released", () -> metric(PARTIAL_REQUESTS) <= scrapeBytes);
         Await.until("the connections are released", () -> metric(CONNECTIONS) <= connectionBytes);
         Await.until("the watch streams are closed", () -> metric("etcd_debugging_mvcc_watch_stream_total") == 0);
         // The member may have opened a few files meanwhile.

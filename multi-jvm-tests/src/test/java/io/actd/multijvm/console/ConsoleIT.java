@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Lists;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;
@@ -19,6 +20,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -204,28 +206,33 @@ class ConsoleIT extends ConsoleTestBase {
     }
 
     private static void undoInStepsWithConflict() {
-        var jobs = new TreeMap<String, String>();
-        for (int i = 100_000; i <= 120_000; i++) jobs.put("jobs/" + i, "queued");
-        putAll(jobs);
+        // One key more than an atomic undo may change. Nested transactions hold more puts than flat ones.
+        var puts = IntStream.rangeClosed(100_000, 200_000)
+                .mapToObj(i -> "{'request_put':{'key':'" + base64("jobs/" + i) + "'}}")
+                .toList();
+        var nested = Lists.partition(puts, 50).stream()
+                .map(batch -> "{'request_txn':{'success':" + batch + "}}")
+                .toList();
+        for (var batch : Lists.partition(nested, 40)) call("kv/txn", "{'success':" + batch + "}");
         call("kv/deleterange", "{'key':'%s','range_end':'%s'}", "jobs/", "jobs0");
 
         open("history?prefix=jobs/");
-        browser.sees(".timeline li:first-child", "Deleted 20,001 keys");
+        browser.sees(".timeline li:first-child", "Deleted 100,001 keys");
         browser.click(".timeline li:first-child button", "Undo all since");
-        browser.sees("dialog", "20,001 to create", "in 3 steps");
+        browser.sees("dialog", "100,001 to create", "in 11 steps");
         put("jobs/115000", "concurrent");
-        browser.click("dialog button", "Change 20,001 keys");
-        browser.sees("#undo-report", "10,000 of 20,001 keys", "Step 2 of 3 failed", "jobs/115000");
+        browser.click("dialog button", "Change 100,001 keys");
+        browser.sees("#undo-report", "10,000 of 100,001 keys", "Step 2 of 11 failed", "jobs/115000");
 
         browser.open("about:blank");
         open("history?prefix=jobs/");
         browser.click("#undo-report button", "Continue");
-        browser.sees("dialog", "10,000 to create, 1 to update");
-        confirm("Change 10,001 keys");
+        browser.sees("dialog", "90,000 to create, 1 to update");
+        confirm("Change 90,001 keys");
         browser.seesNo("#undo-report");
         var count = call("kv/range", "{'key':'%s','range_end':'%s','count_only':true}", "jobs/", "jobs0");
-        assertEquals(jobs.size(), count.path("count").asInt());
-        assertEquals("queued", get("jobs/115000"));
+        assertEquals(puts.size(), count.path("count").asInt());
+        assertEquals("", get("jobs/115000"));
     }
 
     @Test

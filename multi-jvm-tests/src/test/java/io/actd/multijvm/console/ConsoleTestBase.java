@@ -174,7 +174,7 @@ abstract class ConsoleTestBase {
         }
     }
 
-    private static String base64(String bytes) {
+    static String base64(String bytes) {
         return Base64.getEncoder().encodeToString(bytes.getBytes(ISO_8859_1));
     }
 }

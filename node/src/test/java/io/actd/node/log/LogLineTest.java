@@ -80,7 +80,7 @@ class LogLineTest {
                 .addMarker(LogLevels.FATAL)
                 .setCause(new IllegalStateException("bad"))
                 .log("m");
-        var line = new ObjectMapper().readTree(file.toFile());
+        var line = new ObjectMapper().readTree(read(file));
         assertEquals("fatal", line.get("level").asText());
         assertEquals("bad", line.get("error").asText());
         assertTrue(line.get("stacktrace").asText().contains("LogLineTest"));
