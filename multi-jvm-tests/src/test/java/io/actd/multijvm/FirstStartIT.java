@@ -122,7 +122,7 @@ class FirstStartIT {
         first.pause();
         String cluster = "default=" + first.config().peerUrl() + ",m=" + config.peerUrl();
         ServerProcess joining = servers.launch(config.in(cluster, "m", "--initial-cluster-state", "existing"));
-        joining.log().await(first.config().peerUrl() + ": connected, but no response within", Await.TIMEOUT);
+        joining.log().await(first.config().peerUrl() + ": connected, but no response;", Await.TIMEOUT);
         first.resume();
         joining.awaitReady();
     }
