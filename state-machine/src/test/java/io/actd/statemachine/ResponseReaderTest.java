@@ -24,9 +24,12 @@ import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.range.RangePages;
 import io.actd.statemachine.range.ResponseReader;
 import io.actd.statemachine.testkit.Operations;
+import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Responses that are read in chunks. {@link StateMachineTest} compares those of writes with a model. */
@@ -114,6 +117,71 @@ class ResponseReaderTest {
                             : expected.getHeader().getRevision();
                     assertEquals(store.checkRevision(revision), e.error());
                 }
+            }
+        }
+    }
+
+    /** Puts 20 large values twice, at the revisions 2 to 41, and empties the cache. */
+    private static StateMachineFixture withLargeValues() {
+        var machine = new StateMachineFixture();
+        for (int i = 0; i < 40; i++) machine.put("k%02d".formatted(i % 20), LARGE);
+        machine.reopen();
+        return machine;
+    }
+
+    static Stream<RangeRequest.Builder> listsWithoutValues() {
+        return Stream.of(
+                everything().setKeysOnly(true),
+                everything().setKeysOnly(true).setRevision(21),
+                everything().setKeysOnly(true).setMinModRevision(30).setMaxCreateRevision(15),
+                everything().setKeysOnly(true).setSortTarget(RangeRequest.SortTarget.VERSION),
+                everything().setCountOnly(true),
+                everything().setMinCreateRevision(22));
+    }
+
+    @ParameterizedTest
+    @MethodSource("listsWithoutValues")
+    void listWithoutValues_readsNoRecord(RangeRequest.Builder request) {
+        try (var machine = withLargeValues()) {
+            long before = machine.readBytes();
+
+            var response = Operations.locate(machine.state(), new Range(request.build()));
+            StateMachineFixture.inChunks(response.open(MemoryBudgets.unlimited().reserve()), 100);
+
+            assertEquals(before, machine.readBytes());
+            if (request.getKeysOnly()) assertTrue(response.isSmall());
+        }
+    }
+
+    @Test
+    void filteredOrSortedList_readsOnlyTheValuesThatItReturns() {
+        try (var machine = withLargeValues()) {
+            long before = machine.readBytes();
+
+            var newest = machine.range(everything().setMinModRevision(41)).getKvs(0);
+            var oldest = machine.range(everything()
+                            .setSortTarget(RangeRequest.SortTarget.MOD)
+                            .setLimit(1))
+                    .getKvs(0);
+
+            assertEquals(newest.getSerializedSize() + oldest.getSerializedSize(), machine.readBytes() - before);
+        }
+    }
+
+    @Test
+    void keysOnlyBeforeADelete_hasTheRevisionsOfThatTime() {
+        try (var machine = new StateMachineFixture()) {
+            machine.put("k", "1");
+            machine.put("k", "2");
+            machine.delete(deleteAll());
+            for (int i = 0; i < 3; i++) machine.put("k", "again");
+
+            for (long revision : List.of(2, 3, 5, 6, 7)) {
+                var whole = machine.range(get("k").setRevision(revision)).getKvs(0);
+                assertEquals(
+                        whole.toBuilder().clearValue().build(),
+                        machine.range(get("k").setRevision(revision).setKeysOnly(true))
+                                .getKvs(0));
             }
         }
     }

@@ -90,6 +90,11 @@ public final class StateMachineFixture implements AutoCloseable {
         return state;
     }
 
+    /** Returns the bytes of all records that were read from the backend. */
+    public long readBytes() {
+        return backend.readBytes();
+    }
+
     public List<ApplyResult> results() {
         return results;
     }

@@ -273,6 +273,11 @@ public final class MvccStore {
      * @param limit the number of key-values to read, 0 or less for all
      */
     public ReadCost readCost(KeyRange range, ReadRevision at, long limit, long maxBytes) {
+        return readCost(range, at, limit, maxBytes, false);
+    }
+
+    /** @param keysOnly whether the read is a {@link PagedRange#nextKeys}, whose cost does not depend on the values */
+    public ReadCost readCost(KeyRange range, ReadRevision at, long limit, long maxBytes, boolean keysOnly) {
         long found = 0;
         long bytes = 0;
         long largest = 0;
@@ -282,6 +287,8 @@ public final class MvccStore {
             int live = at.liveIn(history);
             if (live >= 0) found++;
             long recordBytes = live < 0 ? 0 : history.recordBytes(live);
+            if (keysOnly && live >= 0 && IndexedKey.isInIndex(history, live))
+                recordBytes = Math.min(recordBytes, (long) keys.key().length + IndexedKey.MAX_OVERHEAD_BYTES);
             bytes += Math.max(MIN_KEY_COST_BYTES, recordBytes);
             largest = Math.max(largest, recordBytes);
         }

@@ -3,7 +3,9 @@ package io.actd.persistence.mvcc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.actd.protocol.mvcc.KeyValue;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +28,17 @@ public final class PagedRange {
         }
     }
 
+    /** What a key counts at least in {@link #nextKeys}. It bounds the time and the objects of a page. */
+    private static final int MIN_KEY_BYTES = 128;
+
     private final ReadTxn txn;
     private final KeyRange range;
     private final ReadRevision revision;
     private final boolean descending;
     private @Nullable ByteString lastKey;
-    private long returned;
+    /** The live keys that the pages have passed. */
+    private long visited;
+
     private boolean finished;
 
     PagedRange(ReadTxn txn, KeyRange range, ReadRevision revision, boolean descending) {
@@ -43,7 +50,7 @@ public final class PagedRange {
 
     /** Returns the number of keys in the whole range (spec RG-7). Reads only the index. */
     public long count() {
-        return finished ? returned : txn.validated(txn.store.index.slice(range).count(revision));
+        return finished ? visited : txn.validated(txn.store.index.slice(range).count(revision));
     }
 
     /** Returns the size of the first {@code limit} key-values of the whole range. Reads only the index. */
@@ -82,11 +89,37 @@ public final class PagedRange {
 
     /** Like {@link #next(long, long)}, for the repeated protobuf field with this number. The records are read when it is written. */
     public Encoding nextEncoded(int field, long limit, long maxBytes) {
-        var page = select(limit, maxBytes);
+        return txn.encode(field, select(limit, maxBytes));
+    }
+
+    /**
+     * Like {@link #next(long)}, but returns only what the index has. It reads a record only for a key that was deleted after the
+     * revision of this range. A page may be empty before the end of the range, because the keys that are left out count too.
+     *
+     * @param limit the most keys of this page, at least 1
+     * @param size returns the bytes that a key counts, or 0 to leave it out
+     */
+    public List<IndexedKey> nextKeys(long limit, long maxBytes, ToIntFunction<IndexedKey> size) {
+        var page = new ArrayList<IndexedKey>();
+        if (finished) return page;
+        finished = true;
         long bytes = 0;
-        for (int i = 0; i < page.size(); i++) bytes += Size.fieldBytesOf(page.recordBytes(i));
-        return txn.validated(new Encoding(
-                Math.toIntExact(bytes), buffer -> txn.validated(txn.store.records.writeAll(page, field, buffer))));
+        var keys = rest();
+        while (keys.next()) {
+            var history = keys.history();
+            int at = revision.liveIn(history);
+            if (at < 0) continue;
+            visited++;
+            var key = IndexedKey.of(keys.key(), history, at, txn);
+            int keyBytes = size.applyAsInt(key);
+            if (keyBytes > 0) page.add(key);
+            bytes += Math.max(keyBytes, IndexedKey.isInIndex(history, at) ? MIN_KEY_BYTES : key.recordBytes());
+            if (page.size() == limit || bytes >= maxBytes) {
+                endPage(keys);
+                break;
+            }
+        }
+        return txn.validated(page);
     }
 
     /** Returns the keys after the last full page of an ascending range. */
@@ -97,27 +130,35 @@ public final class PagedRange {
     /** Starts again at the first page. */
     public void rewind() {
         lastKey = null;
-        returned = 0;
+        visited = 0;
         finished = false;
     }
 
     private RangeSelection select(long limit, long maxBytes) {
         var page = new RangeSelection();
-        if (finished || returned >= limit) return page;
+        if (finished || visited >= limit) return page;
         finished = true;
         if (range.isSingle()) {
-            if (page.addIfLive(txn.store.index.get(range.key().toByteArray()), revision)) returned++;
+            if (page.addIfLive(txn.store.index.get(range.key().toByteArray()), revision)) visited++;
             return page;
         }
-        var keys = cursor(lastKey == null ? range : descending ? range.before(lastKey) : range.after(lastKey));
+        var keys = rest();
         while (keys.next()) {
-            if (page.addIfLive(keys.history(), revision) && (++returned == limit || page.bytes() >= maxBytes)) {
-                lastKey = ByteString.copyFrom(keys.key());
-                finished = descending && lastKey.equals(range.key());
+            if (page.addIfLive(keys.history(), revision) && (++visited == limit || page.bytes() >= maxBytes)) {
+                endPage(keys);
                 break;
             }
         }
         return page;
+    }
+
+    private KeySlice.Cursor rest() {
+        return cursor(lastKey == null ? range : descending ? range.before(lastKey) : range.after(lastKey));
+    }
+
+    private void endPage(KeySlice.Cursor keys) {
+        lastKey = ByteString.copyFrom(keys.key());
+        finished = range.isSingle() || (descending && lastKey.equals(range.key()));
     }
 
     private KeySlice.Cursor cursor(KeyRange keys) {

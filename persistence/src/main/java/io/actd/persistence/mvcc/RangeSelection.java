@@ -20,10 +20,13 @@ public final class RangeSelection {
 
     /** Adds the change at this position of a key's history. */
     public void add(KeyHistory history, int at) {
+        add(history.main(at), history.sub(at), history.recordBytes(at));
+    }
+
+    void add(long main, int sub, long recordBytes) {
         if (2 * size == words.length) words = Arrays.copyOf(words, Math.max(32, 4 * size));
-        long recordBytes = history.recordBytes(at);
-        words[2 * size] = history.main(at);
-        words[2 * size + 1] = recordBytes << 32 | history.sub(at);
+        words[2 * size] = main;
+        words[2 * size + 1] = recordBytes << 32 | sub;
         bytes += recordBytes;
         size++;
     }

@@ -12,6 +12,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ public final class MemoryBackend implements Backend {
     private final Map<Bucket, ConcurrentSkipListMap<byte[], Version>> buckets = new EnumMap<>(Bucket.class);
     // The values that unsynced writes have replaced, newest first.
     private final Deque<WriteBatch.Mutation> undo = new ArrayDeque<>();
+    private final AtomicLong readBytes = new AtomicLong();
     private long sequence;
     private int openViews;
     private long bytes;
@@ -45,7 +47,17 @@ public final class MemoryBackend implements Backend {
     public synchronized byte @Nullable [] get(Bucket bucket, byte[] key) {
         checkOpen();
         var version = records(bucket).get(key);
-        return version == null ? null : version.value;
+        return counted(version == null ? null : version.value);
+    }
+
+    private byte @Nullable [] counted(byte @Nullable [] value) {
+        if (value != null) readBytes.addAndGet(value.length);
+        return value;
+    }
+
+    /** Returns the total length of the values that lookups and cursors have read. */
+    public long readBytes() {
+        return readBytes.get();
     }
 
     @Override
@@ -74,7 +86,7 @@ public final class MemoryBackend implements Backend {
     }
 
     private Cursor cursor(Bucket bucket, byte[] from, byte @Nullable [] to, long asOf) {
-        return new MapCursor<>(records(bucket), from, to, v -> valueAt(v, asOf), this::endView);
+        return new MapCursor<>(records(bucket), from, to, v -> counted(valueAt(v, asOf)), this::endView);
     }
 
     private static byte @Nullable [] valueAt(@Nullable Version newest, long asOf) {

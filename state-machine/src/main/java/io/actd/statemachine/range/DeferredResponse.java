@@ -61,8 +61,7 @@ public final class DeferredResponse {
                 singleKey = true;
                 continue;
             }
-            left -= store.readCost(read.range(), read.revision(), RangeScan.fetchLimit(read.request()), left)
-                    .bytes();
+            left -= RangeScan.cost(store, read, left).bytes();
             if (left < 0) return false;
         }
         return true;
@@ -149,8 +148,7 @@ public final class DeferredResponse {
         long bytes = 0;
         for (var read : reads) {
             if (read == null || read.request().getCountOnly()) continue;
-            bytes += store.readCost(read.range(), read.revision(), RangeScan.fetchLimit(read.request()), SMALL_BYTES)
-                    .bytes();
+            bytes += RangeScan.cost(store, read, SMALL_BYTES).bytes();
         }
         return bytes;
     }
@@ -174,7 +172,7 @@ public final class DeferredResponse {
         return true;
     }
 
-    /** Returns whether the response is large, and its records must be read to learn its length. */
+    /** Returns whether the response is large, and must be filtered, sorted or reduced to its keys to learn its length. */
     public boolean needsTwoPasses() {
         return reads.stream().anyMatch(read -> read != null && !RangeScan.isAsStored(read.request())) && !isSmall();
     }

@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.Encoding;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.persistence.mvcc.ReadRevision;
@@ -44,6 +43,9 @@ public final class RangePages implements AutoCloseable {
     private @Nullable RangeScan sorted;
 
     private long sortedBytes;
+
+    /** The key-values that the chunks so far have contained. */
+    private long sent;
 
     private boolean finished;
     /** The array of a page that was sent. */
@@ -86,9 +88,7 @@ public final class RangePages implements AutoCloseable {
             sorted = withStore(this::sort);
             return;
         }
-        var store = stores.get();
-        var cost = store.readCost(
-                KeyRange.of(rest.getKey(), rest.getRangeEnd()), revisionIn(store), rest.getLimit(), Long.MAX_VALUE);
+        var cost = cost(stores.get(), Long.MAX_VALUE);
         long stored = Math.min(cost.bytes(), chunkBytes + cost.maxRecordBytes()) + MvccStore.MIN_KEY_COST_BYTES;
         reserveChunks(stored + stored / 32); // with the tags and lengths of the encoding
     }
@@ -97,8 +97,9 @@ public final class RangePages implements AutoCloseable {
         EtcdError.TOO_MANY_REQUESTS.throwIf(!memory.tryGrowTo(sortedBytes + RETAINED_CHUNKS * bytesEach));
     }
 
-    private ReadRevision revisionIn(MvccStore store) {
-        return ReadRevision.of(rest.getRevision() > 0 ? rest.getRevision() : store.revision());
+    private MvccStore.ReadCost cost(MvccStore store, long maxBytes) {
+        return RangeScan.cost(
+                store, DeferredResponse.Read.of(rest.build(), ReadRevision.of(store.revision())), maxBytes);
     }
 
     /**
@@ -130,11 +131,12 @@ public final class RangePages implements AutoCloseable {
         var deferred = DeferredResponse.ofRange(store, rest.build(), headers);
         var scan = scan(store, deferred);
         var size = scan.measure();
+        first = scan.summarize(((RangeResponse) deferred.skeleton()).toBuilder())
+                .build();
+        scan.loadValues();
         long largestChunkBytes = Math.min(size.fieldBytes(), chunkBytes + size.maxRecordBytes());
         reserveChunks(largestChunkBytes);
         memory.tryResize(sortedBytes + RETAINED_CHUNKS * largestChunkBytes); // a sort with a limit has held more
-        first = scan.summarize(((RangeResponse) deferred.skeleton()).toBuilder())
-                .build();
         scan.rewind(size);
         return scan;
     }
@@ -156,23 +158,25 @@ public final class RangePages implements AutoCloseable {
 
     /** Changes nothing if it throws. */
     private Page read(MvccStore store) {
-        var range = KeyRange.of(rest.getKey(), rest.getRangeEnd());
-        long limit = Math.max(
-                1,
-                store.readCost(range, revisionIn(store), rest.getLimit(), chunkBytes)
-                        .keyValues());
+        long limit =
+                rest.getCountOnly() ? 1 : Math.max(1, cost(store, chunkBytes).keyValues());
         var deferred =
                 DeferredResponse.ofRange(store, rest.clone().setLimit(limit).build(), headers);
         var scan = scan(store, deferred);
         var keyValues = scan.encodeAll(RangeResponse.KVS_FIELD_NUMBER);
-        var summary = scan.summarize(((RangeResponse) deferred.skeleton()).toBuilder())
-                .build();
-        var whole = Objects.requireNonNullElse(first, summary);
-        boolean last = !summary.getMore() || limit == rest.getLimit();
+        // Only the first page counts the keys, because that takes longer with each key that is created or deleted
+        // meanwhile.
+        var whole = first != null
+                ? first
+                : scan.summarize(((RangeResponse) deferred.skeleton()).toBuilder())
+                        .build();
+        boolean more = !rest.getCountOnly() && sent + limit < whole.getCount();
+        boolean last = !more || limit == rest.getLimit();
         reserveChunks(Math.max(keyValues.length(), rest.getCountOnly() ? 0 : limit * MvccStore.MIN_KEY_COST_BYTES));
-        var end = last ? whole.toBuilder().setMore(summary.getMore()).build() : RangeResponse.getDefaultInstance();
+        var end = last ? whole.toBuilder().setMore(more).build() : RangeResponse.getDefaultInstance();
         var page = new Page(Encoding.concat(List.of(keyValues, Encoding.of(end))));
 
+        sent += limit;
         first = whole;
         finished = last;
         if (last) return page;

@@ -1,9 +1,13 @@
 package io.actd.statemachine.range;
 
+import com.google.common.collect.Lists;
+import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.actd.persistence.mvcc.Encoding;
+import io.actd.persistence.mvcc.IndexedKey;
 import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.PagedRange;
 import io.actd.persistence.mvcc.ReadTxn;
 import io.actd.protocol.api.RangeRequest;
@@ -16,12 +20,15 @@ import io.actd.statemachine.range.DeferredResponse.Read;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates a Range page by page: filters, then sorts, then limits (spec RG-6 to RG-13). Every response with key-values
  * comes from here, either {@link #readAll decoded} or {@link #nextEncoded encoded}.
+ *
+ * <p>All three steps work on the index, so only the values of the result are read. The exception is a sort by value.
  *
  * <p>Single use, and not thread-safe. Reads block, and throw the exceptions of their {@link ReadTxn}.
  */
@@ -30,10 +37,13 @@ public final class RangeScan {
     private static final int KEY_VALUE_BYTES = 200;
 
     private final RangeRequest request;
+    private final ReadTxn txn;
     private final PagedRange pages;
     private final LongConsumer memory;
     /** The first matching key-values, if the result is not in the order of the keys. */
-    private @Nullable List<KeyValue> sorted;
+    private @Nullable List<IndexedKey> sorted;
+    /** Whether the result consists of stored records. Otherwise its {@link IndexedKey}s have all that is sent. */
+    private boolean sendsRecords;
     /** The key-values that have passed the filters so far. */
     private long matched;
 
@@ -42,27 +52,32 @@ public final class RangeScan {
     /** @param memory is told of each change of the heap that sorting holds, in bytes; it throws to end the scan */
     RangeScan(ReadTxn txn, Read read, LongConsumer memory) {
         this.request = read.request();
+        this.txn = txn;
         this.memory = memory;
+        this.sendsRecords = !request.getKeysOnly() && !isByValue(request);
         boolean descending = isByKey(request) && request.getSortOrder() == SortOrder.DESCEND;
         this.pages = txn.range(read.range(), read.revision(), descending);
     }
 
-    /** Returns how many key-values from the start of its range a request may have to read. */
-    static long fetchLimit(RangeRequest request) {
+    /** Returns an upper bound for the cost of a read, as {@link MvccStore#readCost} does. */
+    static MvccStore.ReadCost cost(MvccStore store, Read read, long maxBytes) {
+        var request = read.request();
         boolean ascending = isByKey(request) && request.getSortOrder() != SortOrder.DESCEND;
-        return ascending && !hasFilters(request) ? limit(request) : Long.MAX_VALUE;
+        long limit = ascending && !hasFilters(request) ? limit(request) : Long.MAX_VALUE;
+        return store.readCost(
+                read.range(), read.revision(), limit, maxBytes, request.getKeysOnly() && !isByValue(request));
     }
 
     /** Returns the whole result. */
     List<KeyValue> readAll() {
-        return isFinished() ? List.of() : next(Long.MAX_VALUE);
+        if (isAsStored(request)) return pages.next(limit(request), Long.MAX_VALUE);
+        var keys = next(Long.MAX_VALUE);
+        return sendsRecords ? txn.fetch(IndexedKey.records(keys)) : Lists.transform(keys, IndexedKey::keyValue);
     }
 
     /** Like {@link #readAll}, but returns the repeated protobuf field with this number. */
     Encoding encodeAll(int field) {
-        return isAsStored(request)
-                ? pages.nextEncoded(field, limit(request), Long.MAX_VALUE)
-                : encode(field, readAll());
+        return encode(field, Long.MAX_VALUE);
     }
 
     /** Returns the keys beyond the limit of an ascending, unfiltered range that has been read. */
@@ -77,18 +92,27 @@ public final class RangeScan {
         return response.setCount(count).setMore(more);
     }
 
-    /** Returns the size of the result. Reads only the index if the key-values are sent as they are stored. */
+    /** Returns the size of the result. Reads only the index, unless the result is sorted by value. */
     PagedRange.Size measure() {
         if (isAsStored(request)) return pages.size(limit(request));
         long bytes = 0;
         int maxRecordBytes = 0;
         while (!isFinished()) {
-            for (var keyValue : next(ResponseReader.CHUNK_BYTES)) {
-                bytes += PagedRange.Size.fieldBytesOf(keyValue.getSerializedSize());
-                maxRecordBytes = Math.max(maxRecordBytes, keyValue.getSerializedSize());
+            for (var key : next(ResponseReader.CHUNK_BYTES)) {
+                bytes += PagedRange.Size.fieldBytesOf(sizeOf(key));
+                maxRecordBytes = Math.max(maxRecordBytes, sizeOf(key));
             }
         }
         return new PagedRange.Size(bytes, maxRecordBytes);
+    }
+
+    /** Reads the values of a sorted result that has been measured, so that sending it does not need the store. */
+    void loadValues() {
+        if (!sendsRecords) return;
+        var keys = first(limit(request), Objects.requireNonNull(sorted));
+        memory.accept(keys.stream().mapToLong(IndexedKey::recordBytes).sum());
+        sorted = withValues(keys);
+        sendsRecords = false;
     }
 
     /** Starts again at the first key-value, to send a result of the measured size. */
@@ -104,9 +128,7 @@ public final class RangeScan {
 
     /** Like {@link #next}, but returns the page as the repeated protobuf field with this number. */
     Encoding nextEncoded(int field, long maxBytes) {
-        var page = isAsStored(request)
-                ? pages.nextEncoded(field, limit(request), maxBytes)
-                : encode(field, next(maxBytes));
+        var page = encode(field, maxBytes);
         unsentBytes -= page.length();
         boolean continues = !isFinished() && (page.length() > 0 || hasFilters(request));
         Invariant.check(
@@ -114,12 +136,20 @@ public final class RangeScan {
         return page;
     }
 
-    private static Encoding encode(int field, List<KeyValue> page) {
+    private Encoding encode(int field, long maxBytes) {
+        if (isAsStored(request)) return pages.nextEncoded(field, limit(request), maxBytes);
+        var page = next(maxBytes);
+        if (sendsRecords) return txn.encode(field, IndexedKey.records(page));
         int length = 0;
-        for (var keyValue : page) length += CodedOutputStream.computeMessageSize(field, keyValue);
+        for (var key : page) length += CodedOutputStream.computeMessageSize(field, key.keyValue());
         return Encoding.of(length, out -> {
-            for (var keyValue : page) out.writeMessage(field, keyValue);
+            for (var key : page) out.writeMessage(field, key.keyValue());
         });
+    }
+
+    /** Returns the encoded size of a key-value in the result. */
+    private int sizeOf(IndexedKey key) {
+        return sendsRecords ? key.recordBytes() : key.keyValue().getSerializedSize();
     }
 
     static boolean isAsStored(RangeRequest request) {
@@ -132,60 +162,86 @@ public final class RangeScan {
         return sorted == null ? pages.isFinished() : matched == sorted.size();
     }
 
-    /** Reads up to the key-value that reaches {@code maxBytes}, and returns those of the result, which may be none. */
-    private List<KeyValue> next(long maxBytes) {
+    /** Advances to the key-value that reaches {@code maxBytes}, and returns those of the result, which may be none. */
+    private List<IndexedKey> next(long maxBytes) {
+        if (isFinished()) return List.of();
         long wanted = limit(request) - matched;
+        long needed = hasFilters(request) ? LongMath.saturatedAdd(wanted, 1) : wanted;
         var page = isByKey(request)
-                ? filter(request, pages.next(hasFilters(request) ? Long.MAX_VALUE : limit(request), maxBytes))
+                ? pages.nextKeys(needed, maxBytes, key -> matches(key) ? sizeOf(key) : 0)
                 : nextSorted(maxBytes);
         matched += page.size();
-        return project(request, first(wanted, page));
+        return first(wanted, page);
     }
 
-    private List<KeyValue> nextSorted(long maxBytes) {
+    private List<IndexedKey> nextSorted(long maxBytes) {
         if (sorted == null) sorted = readSorted();
         int end = (int) matched;
-        for (long bytes = 0; bytes < maxBytes && end < sorted.size(); end++)
-            bytes += sorted.get(end).getSerializedSize();
+        for (long bytes = 0; bytes < maxBytes && end < sorted.size(); end++) bytes += sizeOf(sorted.get(end));
         return sorted.subList((int) matched, end);
     }
 
-    /** Holds about twice the key-values that the limit asks for. */
-    private List<KeyValue> readSorted() {
-        List<KeyValue> kept = new ArrayList<>();
+    /** Holds about twice the keys that the limit asks for, and their values only if it sorts by them. */
+    private List<IndexedKey> readSorted() {
+        boolean byValue = isByValue(request);
+        var kept = new ArrayList<IndexedKey>();
         while (!pages.isFinished()) {
-            var page = filter(request, pages.next(ResponseReader.CHUNK_BYTES));
-            if (request.getSortTarget() != SortTarget.VALUE) page = project(request, page);
+            var page = pages.nextKeys(
+                    Long.MAX_VALUE,
+                    ResponseReader.CHUNK_BYTES,
+                    key -> !matches(key)
+                            ? 0
+                            : byValue ? key.recordBytes() : key.keyValue().getSerializedSize());
+            if (byValue) page = withValues(page);
             kept.addAll(page);
             long addedBytes = heapBytes(page);
             if (kept.size() / 2 > limit(request)) {
-                kept = sort(request, kept);
+                kept.sort(order());
                 var dropped = kept.subList((int) limit(request) + 1, kept.size());
                 addedBytes -= heapBytes(dropped);
                 dropped.clear();
             }
             memory.accept(addedBytes);
         }
-        return sort(request, kept);
+        kept.sort(order());
+        // etcd 3.7 returns leases for keys_only if it sorts by value, because only then does it read the records (spec
+        // RG-9).
+        if (byValue && request.getKeysOnly())
+            kept.replaceAll(
+                    key -> key.with(key.keyValue().toBuilder().clearValue().build()));
+        return kept;
     }
 
-    private static long heapBytes(List<KeyValue> keyValues) {
-        return keyValues.stream()
-                .mapToLong(kv -> (long) kv.getSerializedSize() + KEY_VALUE_BYTES)
+    private List<IndexedKey> withValues(List<IndexedKey> keys) {
+        var stored = txn.fetch(IndexedKey.records(keys)).iterator();
+        var complete = new ArrayList<>(keys);
+        complete.replaceAll(key -> key.with(stored.next()));
+        return complete;
+    }
+
+    private static long heapBytes(List<IndexedKey> keys) {
+        return keys.stream()
+                .mapToLong(key -> (long) key.keyValue().getSerializedSize() + KEY_VALUE_BYTES)
                 .sum();
     }
 
     static boolean isByKey(RangeRequest request) {
         return request.getSortTarget() == SortTarget.KEY
-                || request.getRangeEnd().isEmpty();
+                || (request.getRangeEnd().isEmpty() && !isByValue(request));
+    }
+
+    /** A single key needs no sort, except to get its lease for {@code keys_only}. */
+    private static boolean isByValue(RangeRequest request) {
+        return request.getSortTarget() == SortTarget.VALUE
+                && (!request.getRangeEnd().isEmpty() || request.getKeysOnly());
     }
 
     private static long limit(RangeRequest request) {
         return request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
     }
 
-    private static List<KeyValue> first(long count, List<KeyValue> keyValues) {
-        return keyValues.size() > count ? keyValues.subList(0, (int) count) : keyValues;
+    private static List<IndexedKey> first(long count, List<IndexedKey> keys) {
+        return keys.size() > count ? keys.subList(0, (int) count) : keys;
     }
 
     /** Returns whether a request bounds the mod or create revisions of its key-values (spec RG-10). */
@@ -196,13 +252,10 @@ public final class RangeScan {
                 || request.getMaxCreateRevision() != 0;
     }
 
-    private static List<KeyValue> filter(RangeRequest request, List<KeyValue> keyValues) {
-        if (!hasFilters(request)) return keyValues;
-        return keyValues.stream()
-                .filter(kv -> within(kv.getModRevision(), request.getMinModRevision(), request.getMaxModRevision()))
-                .filter(kv ->
-                        within(kv.getCreateRevision(), request.getMinCreateRevision(), request.getMaxCreateRevision()))
-                .toList();
+    private boolean matches(IndexedKey key) {
+        var kv = key.keyValue();
+        return within(kv.getModRevision(), request.getMinModRevision(), request.getMaxModRevision())
+                && within(kv.getCreateRevision(), request.getMinCreateRevision(), request.getMaxCreateRevision());
     }
 
     /** Bounds are inclusive, 0 is none. */
@@ -210,8 +263,8 @@ public final class RangeScan {
         return (min == 0 || revision >= min) && (max == 0 || revision <= max);
     }
 
-    /** Returns a sorted copy. The order NONE means ascending (spec RG-11). */
-    private static List<KeyValue> sort(RangeRequest request, List<KeyValue> keyValues) {
+    /** The order NONE means ascending (spec RG-11). */
+    private Comparator<IndexedKey> order() {
         var bytes = ByteString.unsignedLexicographicalComparator();
         Comparator<KeyValue> order =
                 switch (request.getSortTarget()) {
@@ -221,24 +274,7 @@ public final class RangeScan {
                     case MOD -> Comparator.comparingLong(KeyValue::getModRevision);
                     case VALUE -> Comparator.comparing(KeyValue::getValue, bytes);
                 };
-        var copy = new ArrayList<>(keyValues);
-        copy.sort(request.getSortOrder() == SortOrder.DESCEND ? order.reversed() : order);
-        return copy;
-    }
-
-    /**
-     * Applies {@code keys_only}. etcd 3.7 does not read the records for it, so it returns leases only if it sorts by
-     * value (spec RG-9).
-     */
-    private static List<KeyValue> project(RangeRequest request, List<KeyValue> keyValues) {
-        if (!request.getKeysOnly()) return keyValues;
-        var keys = new ArrayList<KeyValue>(keyValues.size());
-        for (var kv : keyValues) {
-            // The key is copied, because it shares its array with the value.
-            var key = kv.toBuilder().setKey(ByteString.copyFrom(kv.getKey().asReadOnlyByteBuffer()));
-            if (request.getSortTarget() != SortTarget.VALUE) key.clearLease();
-            keys.add(key.clearValue().build());
-        }
-        return keys;
+        return Comparator.comparing(
+                IndexedKey::keyValue, request.getSortOrder() == SortOrder.DESCEND ? order.reversed() : order);
     }
 }

@@ -74,7 +74,7 @@ public final class ResponseReader implements AutoCloseable {
 
     /**
      * Reserves the memory for {@link #next}, and returns the length of the whole encoding. That takes a pass over the index, and one
-     * over the key-values of the ranges that are filtered, sorted or {@code keys_only}. It may be repeated if it fails for lack of memory.
+     * over the key-values of the ranges that are sorted by value. It may be repeated if it fails for lack of memory.
      */
     public long prepare() {
         if (!remaining.isEmpty()) throw new IllegalStateException("the response is being read already");
