@@ -59,6 +59,19 @@ public interface Disk {
         /** Writes all remaining bytes of the buffers in order, starting at {@code position}. */
         void write(ByteBuffer[] buffers, long position) throws IOException;
 
+        /**
+         * Writes zeros from one offset up to another, one page at a time. Linux caches a larger write in a large folio,
+         * and charges the whole folio to the process as written whenever a few bytes of it change.
+         */
+        default void writeZeros(long from, long to) throws IOException {
+            int pageBytes = 4096;
+            var zeros = ByteBuffer.allocate(pageBytes);
+            for (long at = from; at < to; at += zeros.limit()) {
+                zeros.clear().limit((int) Math.min(pageBytes - at % pageBytes, to - at));
+                write(new ByteBuffer[] {zeros}, at);
+            }
+        }
+
         /** Returns only when everything written is durable. A failure leaves the file in an unknown state. */
         void sync() throws IOException;
 

@@ -128,12 +128,9 @@ public final class SystemDisk implements Disk {
          */
         @Override
         public void preallocate(long size) throws IOException {
-            var zeros = ByteBuffer.allocateDirect(ZERO_BYTES_PER_SYNC);
-            long at = channel.size();
-            while (at < size) {
-                zeros.clear().limit((int) Math.min(zeros.capacity(), size - at));
-                at += channel.write(zeros, at);
-                if (at < size) channel.force(false);
+            for (long at = channel.size(); at < size; at += ZERO_BYTES_PER_SYNC) {
+                writeZeros(at, Math.min(at + ZERO_BYTES_PER_SYNC, size));
+                if (at + ZERO_BYTES_PER_SYNC < size) channel.force(false);
             }
         }
 

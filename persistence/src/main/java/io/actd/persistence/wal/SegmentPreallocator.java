@@ -16,19 +16,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * Preallocates the next segment, so that a rollover does not wait for space to be allocated and zeroed (spec FM-25).
  * Used by the WAL's thread; only the allocation runs in the background.
+ *
+ * <p>A sync is faster if it overwrites zeros than if it allocates blocks, but the zeros double the bytes written. That
+ * pays off only for small syncs. While the syncs are large, the next segment is therefore a sparse file. If they become
+ * small again, the sparse segment is filled with zeros in steps, just ahead of the records.
  */
 final class SegmentPreallocator {
-    /**
-     * Written zeros speed up small syncs. For syncs of this size they only double the I/O, so the next segment is a
-     * sparse file.
-     */
-    private static final long LARGE_SYNC_BYTES = 256 << 10;
+    /** About as much as a journaling file system writes to allocate blocks. */
+    private static final long LARGE_SYNC_BYTES = 16 << 10;
+
+    /** The moving average of the sync size spans about this many syncs. */
+    private static final int AVERAGED_SYNCS = 8;
+
+    private static final int ZEROS_PER_STEP_BYTES = 256 << 10;
 
     /** A sparse file reserves no space, so the disk must have this much free. */
     private static final long MIN_FREE_BYTES_FOR_SPARSE = 1L << 30;
 
     /** A locked, zero-filled file of segment size, under a name that readers skip. */
-    record Spare(Path path, DiskFile file) {}
+    record Spare(Path path, DiskFile file, boolean sparse) {}
 
     private final Disk disk;
     private final Path directory;
@@ -37,7 +43,9 @@ final class SegmentPreallocator {
     private final Failpoints failpoints;
     private @Nullable FutureTask<Spare> pending;
     private int takenCount;
-    private boolean sparse;
+    private long bytesPerSync;
+    /** The current segment may have holes from this offset on. */
+    private long allocatedBytes = Long.MAX_VALUE;
 
     SegmentPreallocator(Disk disk, Path directory, WalOptions options, Failpoints failpoints) {
         this.disk = disk;
@@ -48,19 +56,25 @@ final class SegmentPreallocator {
     }
 
     /**
-     * Starts allocating the next segment, unless that has been done.
+     * Notes the size of a sync, and writes zeros after its records if that speeds up the next syncs.
      *
-     * @param bytesPerSync the average in the current segment
+     * @param endBytes the end of the last record in the current segment
      */
-    void prepare(long bytesPerSync) {
-        if (pending != null) return;
-        sparse = bytesPerSync >= LARGE_SYNC_BYTES;
-        background.execute(newTask());
+    void beforeSync(DiskFile current, long endBytes, long unsyncedBytes) throws IOException {
+        bytesPerSync += (unsyncedBytes - bytesPerSync) / AVERAGED_SYNCS;
+        if (endBytes < allocatedBytes || bytesPerSync >= LARGE_SYNC_BYTES) return;
+        allocatedBytes = Math.min(endBytes + ZEROS_PER_STEP_BYTES, segmentBytes);
+        current.writeZeros(TornWriteDetector.nextSector(endBytes), allocatedBytes);
+    }
+
+    /** Starts allocating the next segment, unless that has been done. */
+    void prepare() {
+        if (pending == null) background.execute(newTask());
     }
 
     private FutureTask<Spare> newTask() {
         var path = directory.resolve(takenCount % 2 + ".tmp");
-        boolean withoutZeros = sparse;
+        boolean withoutZeros = bytesPerSync >= LARGE_SYNC_BYTES;
         var task = new FutureTask<>(() -> allocate(path, withoutZeros));
         pending = task;
         return task;
@@ -81,6 +95,7 @@ final class SegmentPreallocator {
         }
         pending = null;
         takenCount++;
+        allocatedBytes = spare.sparse() ? 0 : Long.MAX_VALUE;
         return spare;
     }
 
@@ -110,12 +125,12 @@ final class SegmentPreallocator {
 
     private Spare allocate(Path path, boolean withoutZeros) {
         try {
+            boolean sparse = withoutZeros && disk.usableBytes(directory) >= MIN_FREE_BYTES_FOR_SPARSE;
             var file = disk.open(path);
             try {
                 if (!file.tryLock()) throw new IOException(path + " is locked by another process");
                 file.truncate(0); // a leftover file may contain anything
-                if (withoutZeros && disk.usableBytes(directory) >= MIN_FREE_BYTES_FOR_SPARSE)
-                    file.write(new ByteBuffer[] {ByteBuffer.allocate(1)}, segmentBytes - 1);
+                if (sparse) file.write(new ByteBuffer[] {ByteBuffer.allocate(1)}, segmentBytes - 1);
                 else file.preallocate(segmentBytes);
                 file.sync();
             } catch (IOException e) {
@@ -123,7 +138,7 @@ final class SegmentPreallocator {
                 throw e;
             }
             failpoints.hit("wal-after-prepare-segment");
-            return new Spare(path, file);
+            return new Spare(path, file, sparse);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot make " + path + " ready: " + e.getMessage(), e);
         }

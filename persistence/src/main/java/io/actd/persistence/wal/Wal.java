@@ -36,11 +36,7 @@ public final class Wal implements AutoCloseable {
     /** The size at which the last segment is rolled over. */
     private long segmentBytes;
 
-    /** The bytes written, and below the syncs made, since the last segment was created or opened. */
-    private long writtenBytes;
-
-    private long syncs;
-
+    private long unsyncedBytes;
     private boolean usable = true;
     /** The part of the WAL that is currently readable. */
     private volatile Extent extent;
@@ -191,7 +187,7 @@ public final class Wal implements AutoCloseable {
             boolean mayRollOver = !batch.entries().isEmpty() || batch.hardState() != null;
             if (batch.snapshot() != null) onSnapshotWritten(batch.snapshot(), batch.keepFromIndex());
             if (mayRollOver && writer.positionBytes() >= segmentBytes) rollOver();
-            else if (writer.positionBytes() >= segmentBytes / 4) preallocator.prepare(bytesPerSync());
+            else if (writer.positionBytes() >= segmentBytes / 4) preallocator.prepare();
             extent = new Extent(segments.all(), writer.positionBytes());
         } catch (IOException e) {
             throw new WalWriteException("append to", segments.tail().path(), writer.positionBytes(), e);
@@ -235,7 +231,7 @@ public final class Wal implements AutoCloseable {
         if (!ahead) writeSnapshot(batch.snapshot());
         writer.flush();
         options.metrics().walWrite(environment.clock().nanoTime() - start);
-        writtenBytes += writer.positionBytes() - before;
+        unsyncedBytes += writer.positionBytes() - before;
         options.metrics().walBytes(writer.positionBytes() - before);
         environment.failpoints().hit("wal-after-write-before-sync");
     }
@@ -247,11 +243,6 @@ public final class Wal implements AutoCloseable {
         writer.writeSnapshot(snapshot);
     }
 
-    /** Returns 0 if too little was written for a meaningful average. */
-    private long bytesPerSync() {
-        return writtenBytes < segmentBytes / 8 ? 0 : writtenBytes / Math.max(1, syncs);
-    }
-
     private static boolean requiresSync(WalBatch batch) {
         return batch.mustSync() || batch.snapshot() != null || !batch.entries().isEmpty();
     }
@@ -259,9 +250,10 @@ public final class Wal implements AutoCloseable {
     private void sync() throws IOException {
         long start = environment.clock().nanoTime();
         options.metrics().walFsyncStarted();
+        preallocator.beforeSync(segments.tail().file(), writer.positionBytes(), unsyncedBytes);
+        unsyncedBytes = 0;
         environment.failpoints().hit("wal-in-sync");
         segments.tail().file().sync();
-        syncs++;
         options.metrics().walFsync(environment.clock().nanoTime() - start);
         environment.failpoints().hit("wal-after-sync");
     }
@@ -285,8 +277,6 @@ public final class Wal implements AutoCloseable {
         var spare = preallocator.take();
         writer.moveTo(spare.file());
         segmentBytes = options.segmentBytes();
-        writtenBytes = 0;
-        syncs = 0;
         writeHeader(writer, metadata);
         if (!hardState.equals(HardState.ZERO)) writer.writeHardState(hardState);
         writer.flush();

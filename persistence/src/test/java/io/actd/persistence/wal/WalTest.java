@@ -11,6 +11,7 @@ import static io.actd.persistence.wal.WalFixture.texts;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -352,6 +353,28 @@ class WalTest {
 
         fixture.disk.crash(new SplittableRandom(1));
         assertEquals(200, fixture.reopened(options).entries().size());
+    }
+
+    @Test
+    void sparseSegment_getsZerosAheadOfSmallSyncsOnly() {
+        var options = WalOptions.DEFAULTS.withSegmentBytes(2 << 20);
+        var wal = fixture.create(options);
+        var writes = new ArrayList<Path>();
+        fixture.disk.onEveryOperation((operation, path) -> {
+            assertNotEquals(Operation.PREALLOCATE, operation);
+            if (operation == Operation.WRITE) writes.add(path);
+        });
+        for (int i = 1; i <= 75; i++) wal.append(batch(null, entry(1, i, 30_000)));
+        assertEquals(2, wal.extent().segments().size());
+        assertEquals(75 + 2, writes.size(), "the batches, and the size and the header of the second segment");
+
+        writes.clear();
+        for (int i = 76; i <= 175; i++) wal.append(batch(null, entry(1, i, 1000)));
+        assertEquals(100 + 64, writes.size(), 1, "the batches, and 256 KiB of zeros in pages");
+
+        fixture.disk.onEveryOperation((operation, path) -> {});
+        fixture.disk.crash(new SplittableRandom(1));
+        assertEquals(175, fixture.reopened(options).entries().size());
     }
 
     @Test
