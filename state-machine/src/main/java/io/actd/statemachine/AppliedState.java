@@ -59,6 +59,7 @@ final class AppliedState implements State {
 
     /** [volatile] see {@link StateMachine#takeReadFailure} */
     final AtomicReference<@Nullable String> readFailure = new AtomicReference<>();
+
     /** See {@link StateMachine#appliedRevision}. */
     volatile long appliedRevision;
 

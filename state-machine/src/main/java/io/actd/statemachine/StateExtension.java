@@ -41,8 +41,8 @@ public interface StateExtension {
     }
 
     /**
-     * Returns a new listener for a store that is about to be loaded, or null. It sees each stored change during the load and each
-     * write afterwards, so it needs no records of its own. {@link State#table} finds it by its class.
+     * Returns a new listener for a store that is about to be loaded, or null. It sees each stored change during the load, or else
+     * restores what it has saved in a checkpoint. It then sees each write, so it needs no records of its own. {@link State#table} finds it by its class.
      */
     default @Nullable WriteListener newWriteListener() {
         return null;

@@ -31,6 +31,7 @@ import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.range.ResponseHeaders;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -86,7 +87,7 @@ public final class StateMachine implements AutoCloseable {
     /** When the writer began the entry that it is applying; 0 between entries. */
     private final AtomicLong applyingSinceNanos = new AtomicLong();
 
-    volatile Runnable onReadFailure = () -> {};
+    private volatile Runnable onReadFailure = () -> {};
 
     private StateMachine(AppliedState initial, Environment environment, Options options, ResponseHeaders headers) {
         this.environment = environment;
@@ -95,7 +96,15 @@ public final class StateMachine implements AutoCloseable {
         this.foreignFields = Commands.foreignFields(options.extensions());
         this.current = initial;
 
-        initial.registerGauges(environment.memory());
+        observe(initial);
+    }
+
+    private void observe(AppliedState state) {
+        state.registerGauges(environment.memory());
+        state.store.setDamageListener(reason -> {
+            state.readFailure.set(reason);
+            onReadFailure.run();
+        });
     }
 
     /**
@@ -152,7 +161,7 @@ public final class StateMachine implements AutoCloseable {
                 before.consistentIndex.index());
         newer.state.store.operations().addAll(before.store.operations());
         current = newer.state;
-        newer.state.registerGauges(environment.memory());
+        observe(newer.state);
         return new LoadedStore(before);
     }
 
@@ -255,6 +264,11 @@ public final class StateMachine implements AutoCloseable {
                     members.equals(membership()) ? null : membership(),
                     state.store.compactedRevision() != compacted,
                     name);
+        } catch (UncheckedIOException e) {
+            // The member stops, and would stop at this entry again. With the mark, it asks the leader for a snapshot
+            // instead.
+            if (state.store.reportIfDamaged(e) && members.voters().size() > 1) state.markCorrupt();
+            throw e;
         } catch (RequestException e) {
             return new ApplyResult(
                     requestId, requestId == 0 ? null : e.toFailure(), null, null, List.of(), null, false, name);
@@ -376,7 +390,7 @@ public final class StateMachine implements AutoCloseable {
         onReadFailure = listener;
     }
 
-    /** Returns the corruption that {@link #maintenance} has found in the current store since the last call, or null. */
+    /** Returns the damage that a read has found in the current store since the last call, or null. */
     public @Nullable String takeReadFailure() {
         return current.readFailure.getAndSet(null);
     }

@@ -1,6 +1,5 @@
 package io.actd.statemachine;
 
-import com.google.common.base.Throwables;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.MvccStore;
@@ -9,7 +8,6 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.HashResponse;
-import io.actd.raft.LogRollbackException;
 import java.io.UncheckedIOException;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -77,25 +75,22 @@ public record StoreMaintenance(StateMachine machine) {
      * Returns the space of deleted records to the file system, concurrently with reads and writes. Blocking I/O that
      * may take long.
      *
-     * @param pause see {@link MvccStore#defragment}
+     * @see MvccStore#defragment
      */
-    public void defragment(LongConsumer pause) {
+    public void defragment(boolean thorough, LongConsumer pause) {
         scan(state -> {
-            state.store.defragment(pause);
+            state.store.defragment(thorough, pause);
             return state;
         });
     }
 
-    /** Runs a pass over the store, and reports a wrong checksum or a missing file. A full disk is no reason to distrust the store. */
+    /** Runs a pass over the store, and reports a wrong checksum or a missing file. */
     private <T> T scan(Function<AppliedState, T> read) {
         return machine.readTables(state -> {
             try {
                 return read.apply(state);
             } catch (UncheckedIOException e) {
-                if (Throwables.getRootCause(e) instanceof LogRollbackException corruption) {
-                    state.readFailure.set(corruption.getMessage());
-                    machine.onReadFailure.run();
-                }
+                state.store.reportIfDamaged(e);
                 throw e;
             }
         });

@@ -4,6 +4,7 @@ import io.actd.actors.api.MemberMetrics;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.ProgressReporter;
 import io.actd.persistence.mvcc.PhysicalCompaction;
 import io.actd.protocol.api.AlarmType;
 import io.actd.raft.SnapshotMetadata;
@@ -26,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Writes the store to disk: flushes the write buffer for the {@link Applier} and incrementally removes compacted
- * records.
+ * Writes the store to disk: flushes the write buffer for the {@link Applier}, removes compacted records, and saves checkpoints of
+ * the key index. Its child, the {@link Scrubber}, verifies the store.
  *
- * <p>The applier sends at most one {@link Flush} at a time. Compacted records are removed in small batches with pauses
- * in between, so a flush waits for one batch at most. A replaced store is closed after its last reader has finished,
+ * <p>The applier sends at most one {@link Flush} at a time. Compactions and checkpoints run in small steps with pauses
+ * in between, so a flush waits for one step at most. A replaced store is closed after its last reader has finished,
  * and then deleted. Runs on the blocking dispatcher. A failure stops the member.
  */
 public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Command> {
@@ -63,6 +64,10 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         INSTANCE
     }
 
+    private enum SaveCheckpoint implements Command {
+        INSTANCE
+    }
+
     private record Defragmented(@Nullable Throwable failure) implements Command {}
 
     /** The response to {@link Flush}: the batch is durable. */
@@ -77,6 +82,8 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
      * @param currentName the directory of the store in use
      */
     public record Storage(StateMachine state, StoreDirectories stores, String currentName) {}
+
+    private static final Duration CHECKPOINT_PAUSE = Duration.ofMillis(10);
 
     /** The engine reclaims about this much by itself. */
     private static final long MAX_ENGINE_WASTE_BYTES = 32 << 20;
@@ -97,6 +104,8 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
 
     private @Nullable PhysicalCompaction run;
     private long compactionStartNanos;
+    private @Nullable ProgressReporter progress;
+    private ActorRef<Scrubber.Command> scrubber;
 
     private StoreFlusher(
             ActorContext<Command> context,
@@ -114,6 +123,8 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         this.pacing = pacing;
         this.clock = clock;
         this.metrics = metrics;
+        this.scrubber = spawnScrubber();
+        scheduleCheckpoint();
         // An interrupted compaction resumes after a restart (spec FM-66).
         beginCompaction();
         if (run == null) defragmentIfNeeded();
@@ -144,6 +155,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
             case Replaced replaced -> onReplaced(replaced);
             case Defragmented done -> onDefragmented(done.failure());
             case RemoveBatch next -> onRemoveBatch();
+            case SaveCheckpoint next -> onSaveCheckpoint();
         }
         return this;
     }
@@ -157,6 +169,33 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         releaseFlushed();
         if (run == null) beginCompaction();
         defragmentIfWasted();
+        scheduleCheckpoint();
+    }
+
+    private void scheduleCheckpoint() {
+        long delayNanos = state.store().checkpoint().delayNanos();
+        if (delayNanos >= 0 && !timers.isTimerActive(SaveCheckpoint.INSTANCE))
+            timers.startSingleTimer(
+                    SaveCheckpoint.INSTANCE, Duration.ofNanos(delayNanos).plus(CHECKPOINT_PAUSE));
+    }
+
+    private void onSaveCheckpoint() {
+        if (runUnlessDamaged(state.store().checkpoint()::step)) scheduleCheckpoint();
+    }
+
+    /** Returns false if the step has met damaged data. That is reported, so that a snapshot replaces the store. */
+    private boolean runUnlessDamaged(Runnable step) {
+        try {
+            step.run();
+            return true;
+        } catch (UncheckedIOException e) {
+            if (state.store().reportIfDamaged(e)) return false;
+            throw e;
+        }
+    }
+
+    private ActorRef<Scrubber.Command> spawnScrubber() {
+        return getContext().spawnAnonymous(Scrubber.create(state.store(), clock), dispatcher());
     }
 
     private void releaseFlushed() {
@@ -184,6 +223,9 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         getContext().getExecutionContext().execute(() -> remove(replaced.previous(), name, log));
         currentName = replaced.name();
         awaitingFlush = false;
+        getContext().stop(scrubber);
+        scrubber = spawnScrubber();
+        scheduleCheckpoint();
         releaseFlushed();
         beginCompaction();
     }
@@ -202,6 +244,13 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         run = state.store().compactionRun();
         if (run != null) {
             compactionStartNanos = clock.nanoTime();
+            var label = "compacting at revision " + run.revision();
+            progress = new ProgressReporter(
+                    clock,
+                    label,
+                    ProgressReporter.Unit.REVISIONS,
+                    state.store().recordCount(),
+                    getContext().getLog()::info);
             onRemoveBatch();
         } else if (!awaitingFlush) {
             waitingForCompaction.forEach(Runnable::run);
@@ -214,9 +263,11 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         if (current == null) return;
         long startNanos = clock.nanoTime();
         long removedBefore = current.removedRecords();
-        boolean unfinished = current.step(pacing.batchRecords());
+        long passedBefore = current.passedRecords();
+        if (!runUnlessDamaged(() -> current.step(pacing.batchRecords()))) return;
+        if (progress != null) progress.add(current.passedRecords() - passedBefore);
         metrics.compactedBatch(current.removedRecords() - removedBefore, clock.nanoTime() - startNanos);
-        if (unfinished) {
+        if (!current.isFinished()) {
             timers.startSingleTimer(RemoveBatch.INSTANCE, pacing.pause());
         } else {
             getContext()
@@ -226,6 +277,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
                     .log("finished scheduled compaction");
             metrics.compacted(clock.nanoTime() - compactionStartNanos, current.indexNanos());
             defragmentIfNeeded();
+            scheduleCheckpoint();
             beginCompaction();
         }
     }
@@ -236,8 +288,10 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
      */
     private void defragmentIfNeeded() {
         var store = state.store();
-        if (store.isFragmented(state.alarms().any(AlarmType.NOSPACE) || state.exceedsQuota(1))
-                || store.reclaimableBytes() > state.store().maxWastedBytes()) defragment();
+        boolean outOfSpace = state.alarms().any(AlarmType.NOSPACE) || state.exceedsQuota(1);
+        if (store.reclaimableBytes() > store.maxWastedBytes()) defragment(true);
+        // Garbage is cheaper to keep than to free, as long as the store fills less than half of its quota.
+        else if (store.isFragmented(outOfSpace)) defragment(outOfSpace || state.exceedsQuota(store.sizeBytes()));
     }
 
     /** Records such as those of revoked leases are deleted without a compaction, but a client could fill a small space quota with them. */
@@ -248,14 +302,14 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         lowestOverheadBytes = Math.min(lowestOverheadBytes, overhead);
         if (overhead - lowestOverheadBytes <= maxBytes) return;
         lowestOverheadBytes = overhead;
-        defragment();
+        defragment(true);
     }
 
-    private void defragment() {
+    private void defragment(boolean thorough) {
         if (defragmenting) return;
         defragmenting = true;
         var done = CompletableFuture.runAsync(
-                () -> metrics.timeDefragmentation(() -> state.maintenance().defragment(clock::pause)),
+                () -> metrics.timeDefragmentation(() -> state.maintenance().defragment(thorough, clock::pause)),
                 getContext().getExecutionContext());
         getContext().pipeToSelf(done, (none, failure) -> new Defragmented(failure));
     }

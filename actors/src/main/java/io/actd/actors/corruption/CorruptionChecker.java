@@ -63,7 +63,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         /** Repeats while a comparison, a hash request or a repair is pending. */
         POLL,
         HASH_STEP,
-        /** A defragmentation or a client's hash request may have found corrupt data. */
+        /** A read, a scrub or a defragmentation may have found damaged data. */
         READ_FAILURE
     }
 

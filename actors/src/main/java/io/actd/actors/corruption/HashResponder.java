@@ -23,12 +23,6 @@ final class HashResponder {
     /** How long a hash request may stay pending; hashing the largest store takes less. */
     static final long TIMEOUT_NANOS = Duration.ofMinutes(10).toNanos();
 
-    /** Hashing a store takes about this many steps, subject to the step size limits below. */
-    private static final long STEPS = 4000;
-
-    private static final long MIN_STEP_BYTES = 256 << 10;
-    private static final long MAX_STEP_BYTES = 4 << 20;
-
     private record Run(HashRequest request, IncrementalHash hash) {}
 
     private record Pending(HashRequest request, long receivedNanos) {}
@@ -101,9 +95,7 @@ final class HashResponder {
         if (current == null) return;
         run = null; // unless there is more to read
         try {
-            long bytes =
-                    Math.clamp(member.state().maintenance().dbSizeInUseBytes() / STEPS, MIN_STEP_BYTES, MAX_STEP_BYTES);
-            if (current.hash().step(bytes)) run = current;
+            if (current.hash().step()) run = current;
         } catch (BackendClosedException e) {
             return; // the store was replaced
         }

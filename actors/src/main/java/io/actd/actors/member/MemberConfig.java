@@ -165,7 +165,7 @@ public record MemberConfig(
         private int maxRequestBytes = 1536 << 10;
         private Duration watchProgressInterval = Duration.ofMinutes(10);
         private Duration leaseCheckpointInterval = Duration.ofMinutes(5);
-        private int compactionBatchLimit = 1000;
+        private int compactionBatchLimit = 10_000;
         private Duration compactionPause = Duration.ofMillis(10);
         private AutoCompaction autoCompaction = AutoCompaction.Off.INSTANCE;
         private Reconfiguration reconfiguration = Reconfiguration.DEFAULTS;

@@ -146,7 +146,7 @@ class CorruptStoreTest {
             follower.corruptBlobFiles();
             var corrupt = state.store();
 
-            assertThrows(UncheckedIOException.class, () -> state.maintenance().defragment(nanos -> {}));
+            assertThrows(UncheckedIOException.class, () -> state.maintenance().defragment(true, nanos -> {}));
 
             TestCluster.await("the store is replaced", () -> state.store() != corrupt);
             assertEquals(value, follower.valueOf("k"));

@@ -58,7 +58,7 @@ final class LogReplayer implements AutoCloseable {
             }
             try (var replayer = new LogReplayer(target.series(), target.snapshot(), store)) {
                 replayer.replayTo(target);
-                replayer.state.store().defragment(nanos -> {});
+                replayer.state.store().defragment(true, nanos -> {});
                 return replayer.state.appliedRevision();
             }
         };

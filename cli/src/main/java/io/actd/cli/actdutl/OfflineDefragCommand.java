@@ -39,7 +39,7 @@ final class OfflineDefragCommand extends LocalCommand {
         var member = new StoppedMember(Objects.requireNonNull(dataDir), walDir);
         try (var backend = member.open(member.readWal())) {
             long before = backend.sizeBytes();
-            backend.collectBlobs(() -> {});
+            backend.collectBlobs(true, () -> {});
             for (var bucket : Bucket.values()) backend.reclaim(bucket, FIRST, LAST);
             printError("defragmented " + dataDir + ": " + ByteSizes.text(before) + " before, now "
                     + ByteSizes.text(backend.sizeBytes()));

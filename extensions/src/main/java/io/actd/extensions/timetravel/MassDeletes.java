@@ -1,7 +1,10 @@
 package io.actd.extensions.timetravel;
 
+import com.google.common.collect.Iterables;
+import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.WriteListener;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -124,6 +127,37 @@ final class MassDeletes implements WriteListener {
             all.remove(Collections.min(all.subList(0, MAX_RUNS / 2), Comparator.comparingLong(Run::keys)));
         all.add(run);
         runs = List.copyOf(all);
+    }
+
+    /** A run that is still growing is left out. After a restart, only its later deletes are known. */
+    @Override
+    public byte[] save(long revision) {
+        var out = ByteStreams.newDataOutput();
+        for (var run : runs) {
+            if (run.lastRevision > revision) continue;
+            out.writeLong(run.afterRevision);
+            out.writeLong(run.lastRevision);
+            out.writeLong(run.keys);
+            out.writeInt(2 + run.sampleKeys.size());
+            for (var key : Iterables.concat(List.of(run.prefix, run.lastKey), run.sampleKeys)) {
+                out.writeInt(key.size());
+                out.write(key.toByteArray());
+            }
+        }
+        return out.toByteArray();
+    }
+
+    @Override
+    public void restore(byte[] saved) {
+        for (var in = ByteBuffer.wrap(saved); in.hasRemaining(); ) {
+            long afterRevision = in.getLong();
+            long lastRevision = in.getLong();
+            long count = in.getLong();
+            var keys = new ArrayList<ByteString>();
+            for (int left = in.getInt(); left > 0; left--) keys.add(ByteString.copyFrom(in, in.getInt()));
+            publish(new Run(
+                    afterRevision, lastRevision, count, keys.get(0), keys.subList(2, keys.size()), keys.get(1)));
+        }
     }
 
     @Override

@@ -32,7 +32,7 @@ record NodeConfigReader(FlagValues flags) {
     private static final long DEFAULT_SNAPSHOT_COUNT = 10_000;
     private static final long DEFAULT_CATCHUP_ENTRIES = 5_000;
     private static final Duration DEFAULT_SLOW_REQUEST = Duration.ofMillis(300);
-    private static final int DEFAULT_COMPACTION_BATCH_LIMIT = 1000;
+    private static final int DEFAULT_COMPACTION_BATCH_LIMIT = 10_000;
     private static final Duration DEFAULT_COMPACTION_PAUSE = Duration.ofMillis(10);
     private static final Duration LEASE_CHECKPOINT_INTERVAL = Duration.ofMinutes(5);
     private static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);

@@ -1,5 +1,6 @@
 package io.actd.persistence.backend;
 
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,13 +52,55 @@ public interface Backend extends AutoCloseable {
     void reclaim(Bucket bucket, byte[] from, byte[] to);
 
     /**
+     * The space in blob files.
+     *
+     * @param garbageBytes the part of {@code sizeBytes} that holds deleted values and was not worth freeing
+     */
+    record BlobUsage(long sizeBytes, long garbageBytes) {}
+
+    /**
      * Returns the space of deleted values in blob files to the file system, concurrently with reads and synced writes. One thread at a time.
      *
+     * @param thorough whether to free nearly all garbage, or only the files that are at least half garbage
      * @param afterStep runs after each few megabytes, and may pause
-     * @return the part of {@link #sizeBytes} that is in blob files afterwards
      */
-    default long collectBlobs(Runnable afterStep) {
+    default BlobUsage collectBlobs(boolean thorough, Runnable afterStep) {
+        return new BlobUsage(0, 0);
+    }
+
+    /**
+     * Describes the first records of bucket {@code key} with {@code from <= key < to}, or returns null if there are none. A backend that
+     * keeps the checksums of its values in memory reads no value for this.
+     */
+    default @Nullable RecordBlock describe(byte[] from, byte[] to) {
+        return RecordBlock.read(scan(Bucket.KEY, from, to));
+    }
+
+    /**
+     * Loads a few thousand more of the pointers that speed up {@link #get} and {@link #describe}. Returns false once all are in memory.
+     */
+    default boolean loadPointers() {
+        return false;
+    }
+
+    /** Returns the heap that the loaded pointers use, in bytes. */
+    default long heapBytes() {
         return 0;
+    }
+
+    /**
+     * What a checkpoint of the key index needs to know about the backend.
+     *
+     * @param directory for its files; it may not exist yet, and is deleted with the store
+     * @param intervalBytes how much may be written after a checkpoint before the next one is due
+     * @param lastKey the key of the newest committed record in bucket {@code key}, even if it was deleted; empty if there is none
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record CheckpointTarget(Path directory, long intervalBytes, byte[] lastKey) {}
+
+    /** Returns null if this backend has no directory. */
+    default @Nullable CheckpointTarget checkpointTarget() {
+        return null;
     }
 
     /** Waits for open cursors and views, then closes the backend. */

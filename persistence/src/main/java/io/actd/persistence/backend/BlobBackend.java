@@ -3,7 +3,6 @@ package io.actd.persistence.backend;
 import io.actd.persistence.environment.Disk;
 import java.io.Writer;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -18,15 +17,19 @@ public final class BlobBackend implements Backend {
      *
      * @param minValueBytes smaller values stay in the database
      * @param fileBytes a file ends with the value that reaches this size
+     * @param checkpointBytes see {@link CheckpointTarget#intervalBytes}
      */
-    public record Sizes(int minValueBytes, int fileBytes) {
-        public static final Sizes DEFAULT = new Sizes(1 << 10, 32 << 20);
+    public record Sizes(int minValueBytes, int fileBytes, int checkpointBytes) {
+        public static final Sizes DEFAULT = new Sizes(256, 32 << 20, 16 << 20);
     }
 
     /** The directory of the blob files, inside that of the store. */
     public static final String BLOBS = "blobs";
 
+    private static final int POINTERS_PER_LOAD = 4096;
+
     private final Backend database;
+    private final PointerTable pointers = new PointerTable();
     private final BlobFiles files;
     private final Sizes sizes;
 
@@ -46,6 +49,8 @@ public final class BlobBackend implements Backend {
     @Override
     public byte @Nullable [] get(Bucket bucket, byte[] key) {
         try (var reader = files.newReader()) {
+            var pointer = bucket == Bucket.KEY ? pointers.find(key) : null;
+            if (pointer != null && !pointer.isInline()) return reader.read(pointer);
             var stored = database.get(bucket, key);
             return stored == null ? null : reader.resolve(stored);
         }
@@ -82,8 +87,38 @@ public final class BlobBackend implements Backend {
                 else stored.put(record.bucket(), record.key(), writer.append(value));
             }
             writer.flush(sync);
-            database.write(stored, sync);
+            store(stored, sync);
         });
+    }
+
+    private void store(WriteBatch stored, boolean sync) {
+        database.write(stored, sync);
+        pointers.update(stored);
+    }
+
+    @Override
+    public boolean loadPointers() {
+        if (pointers.isComplete()) return false;
+        synchronized (this) {
+            pointers.load(database, POINTERS_PER_LOAD);
+        }
+        return !pointers.isComplete();
+    }
+
+    @Override
+    public @Nullable RecordBlock describe(byte[] from, byte[] to) {
+        while (true) {
+            if (files.isClosed()) throw new BackendClosedException();
+            boolean complete = pointers.covers(to);
+            var block = pointers.firstBlock(from);
+            if (block != null || complete) return block == null ? null : block.slice(from, to);
+            loadPointers();
+        }
+    }
+
+    @Override
+    public long heapBytes() {
+        return pointers.heapBytes();
     }
 
     private synchronized void exclusively(Runnable write) {
@@ -107,17 +142,12 @@ public final class BlobBackend implements Backend {
     }
 
     @Override
-    public long collectBlobs(Runnable afterStep) {
-        var sealed = seal();
-        if (!sealed.isEmpty())
-            new BlobCollector(database, files, sizes.fileBytes, this::exclusively, afterStep).run(sealed);
-        return files.sizeBytes();
-    }
-
-    /** Returns the sizes of the files, to none of which a pointer will be added. */
-    private synchronized Map<Long, Long> seal() {
-        exclusively(writer::seal);
-        return files.sizes();
+    public BlobUsage collectBlobs(boolean thorough, Runnable afterStep) {
+        while (loadPointers()) afterStep.run();
+        var collector =
+                new BlobCollector(files, pointers, sizes.fileBytes, this::exclusively, batch -> store(batch, true));
+        exclusively(() -> writer.leave(collector.choose(thorough)));
+        return collector.run(afterStep);
     }
 
     @Override

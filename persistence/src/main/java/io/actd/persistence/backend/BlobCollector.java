@@ -1,155 +1,143 @@
 package io.actd.persistence.backend;
 
+import io.actd.persistence.backend.Backend.BlobUsage;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One garbage collection of blob files. A first pass over the pointers finds the live bytes of each file, so no count has to survive a crash.
- * A second pass copies the live values out of the emptiest files, in the order of their keys, and deletes each file behind it.
+ * One garbage collection of blob files. It chooses files by their live bytes in the {@link PointerTable}, copies their live values in
+ * the order of the keys, and deletes each file as soon as it is empty. It reads nothing else from the disk.
  */
 final class BlobCollector {
-    private static final int STEP_RECORDS = 10_000;
+    /**
+     * The part of a file that must be garbage for a routine collection. At one half, it copies at most as many bytes as it frees.
+     * Kafka's {@code min.cleanable.dirty.ratio} has the same default.
+     */
+    private static final double ROUTINE_GARBAGE = 0.5;
+    /** The same for a thorough collection. */
+    private static final double THOROUGH_GARBAGE = 0.02;
+
     private static final int STEP_BYTES = 4 << 20;
-    /** The garbage that may remain, as a part of the live bytes. Freeing it would take the most copying. */
-    private static final double TOLERATED_GARBAGE = 0.02;
+    private static final int STEP_BLOCKS = 2000;
     /** Every start and every collection ends a file early. Above this number, such files are merged. */
     private static final int MAX_SHORT_FILES = 8;
 
-    private static final class Usage {
-        final long file;
-        final long sizeBytes;
-        long liveBytes;
-        byte[] lastKey = {};
-
-        Usage(long file, long sizeBytes) {
-            this.file = file;
-            this.sizeBytes = sizeBytes;
-        }
-    }
-
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Blob(byte[] key, BlobPointer pointer) {}
-
-    private final Backend database;
     private final BlobFiles files;
+    private final PointerTable pointers;
     private final BlobFiles.Writer writer;
     private final int fileBytes;
     private final Consumer<Runnable> exclusively;
-    private final Runnable afterStep;
+    private final Consumer<WriteBatch> database;
+    private final Set<Long> victims = new TreeSet<>();
+    private long remainingGarbageBytes;
+    /** The key at which the next step continues. Null at the end of the table. */
+    private byte @Nullable [] position = {};
 
-    /** @param exclusively runs a write to the database while there is no other */
+    /**
+     * @param pointers must be complete
+     * @param exclusively runs a task while there is no write to the database, and throws if one has failed
+     * @param database durably writes a batch to the database and to the table
+     */
     BlobCollector(
-            Backend database, BlobFiles files, int fileBytes, Consumer<Runnable> exclusively, Runnable afterStep) {
-        this.database = database;
+            BlobFiles files,
+            PointerTable pointers,
+            int fileBytes,
+            Consumer<Runnable> exclusively,
+            Consumer<WriteBatch> database) {
         this.files = files;
+        this.pointers = pointers;
         this.writer = files.new Writer(fileBytes);
         this.fileBytes = fileBytes;
         this.exclusively = exclusively;
-        this.afterStep = afterStep;
+        this.database = database;
     }
 
-    /** @param sealed the sizes of the files that may be collected, by their numbers */
-    void run(Map<Long, Long> sealed) {
-        var usages = new TreeMap<Long, Usage>();
-        sealed.forEach((file, bytes) -> usages.put(file, new Usage(file, bytes)));
-        scan(usages.keySet(), Long.MAX_VALUE, blobs -> {
-            for (var blob : blobs) {
-                var usage = Objects.requireNonNull(usages.get(blob.pointer.file()));
-                usage.liveBytes += blob.pointer.length();
-                usage.lastKey = blob.key;
-            }
-            return true;
+    /** Chooses the files to free, and returns their numbers. The caller excludes writes, and must not append to these files again. */
+    Set<Long> choose(boolean thorough) {
+        var sizes = files.sizes();
+        boolean isDiskTight = !sizes.isEmpty() && !files.hasSpace(files.sizeBytes() / 2);
+        double minGarbage = thorough || isDiskTight ? THOROUGH_GARBAGE : ROUTINE_GARBAGE;
+        Predicate<Long> isShort = bytes -> bytes < fileBytes / 4;
+        boolean merges = sizes.values().stream().filter(isShort).count() > MAX_SHORT_FILES;
+        sizes.forEach((file, bytes) -> {
+            long garbage = bytes - pointers.liveBytes(file);
+            if (garbage >= minGarbage * bytes || (merges && isShort.test(bytes))) victims.add(file);
+            else remainingGarbageBytes += garbage;
         });
-        deleteUpTo(new byte[0], usages);
-        var victims = choose(usages.values());
-        if (victims.isEmpty()) return;
-        boolean complete = scan(victims.keySet(), Math.min(STEP_BYTES, fileBytes), blobs -> {
-            if (!files.hasSpace(LevelDbBackend.SPACE_FOR_COMPACTION_BYTES + 4L * STEP_BYTES)) return false;
-            relocate(blobs);
-            deleteUpTo(blobs.getLast().key, victims);
-            return !victims.isEmpty();
-        });
-        writer.seal();
-        if (complete) victims.keySet().forEach(this::delete); // their last values were deleted meanwhile
-    }
-
-    private Map<Long, Usage> choose(Collection<Usage> usages) {
-        var emptiestFirst = new ArrayList<>(usages);
-        emptiestFirst.sort(Comparator.comparingDouble(usage -> (double) usage.liveBytes / usage.sizeBytes));
-        long live = usages.stream().mapToLong(usage -> usage.liveBytes).sum();
-        long garbage = usages.stream().mapToLong(usage -> usage.sizeBytes).sum() - live;
-        Predicate<Usage> isShort = usage -> usage.sizeBytes < fileBytes / 4;
-        boolean merges = usages.stream().filter(isShort).count() > MAX_SHORT_FILES;
-        var victims = new TreeMap<Long, Usage>();
-        for (var usage : emptiestFirst) {
-            if (garbage <= live * TOLERATED_GARBAGE && !(merges && isShort.test(usage))) continue;
-            victims.put(usage.file, usage);
-            garbage -= usage.sizeBytes - usage.liveBytes;
-        }
         return victims;
     }
 
-    private void deleteUpTo(byte[] key, Map<Long, Usage> usages) {
-        for (var usage : List.copyOf(usages.values())) {
-            if (Arrays.compareUnsigned(usage.lastKey, key) > 0) continue;
-            usages.remove(usage.file);
-            delete(usage.file);
+    /** Frees the chosen files, or as many as the free space of the disk allows. */
+    BlobUsage run(Runnable afterStep) {
+        deleteEmptyFiles(afterStep);
+        while (position != null && !victims.isEmpty()) {
+            if (!files.hasSpace(LevelDbBackend.SPACE_FOR_COMPACTION_BYTES + 4L * STEP_BYTES)) break;
+            var values = nextValues();
+            if (!values.isEmpty()) relocate(values, afterStep);
+            deleteEmptyFiles(afterStep);
+            afterStep.run();
+        }
+        writer.seal();
+        return new BlobUsage(files.sizeBytes(), remainingGarbageBytes);
+    }
+
+    /** Returns the next few megabytes of values that are in the chosen files. */
+    private List<Map.Entry<byte[], BlobPointer>> nextValues() {
+        var values = new ArrayList<Map.Entry<byte[], BlobPointer>>();
+        long leftBytes = Math.min(STEP_BYTES, fileBytes);
+        for (int seen = 0; seen < STEP_BLOCKS && position != null; seen++) {
+            var from = position;
+            var block = pointers.firstBlock(from);
+            position = block == null ? null : RecordCodec.successor(block.lastKey);
+            if (block == null) break;
+            for (var records = block.cursor(); records.next(); ) {
+                var key = records.key();
+                if (!victims.contains(records.pointer().file()) || Arrays.compareUnsigned(key, from) < 0) continue;
+                if (leftBytes <= 0) {
+                    position = key;
+                    return values;
+                }
+                values.add(Map.entry(key.clone(), records.pointer()));
+                leftBytes -= records.valueBytes();
+            }
+        }
+        return values;
+    }
+
+    private void deleteEmptyFiles(Runnable afterStep) {
+        var empty = new ArrayList<Long>();
+        exclusively.accept(() ->
+                victims.stream().filter(file -> pointers.liveBytes(file) == 0).forEach(empty::add));
+        for (long file : empty) {
+            exclusively.accept(() -> victims.remove(file));
+            files.delete(file);
             afterStep.run();
         }
     }
 
-    /** A scan may have seen a deletion that is not durable yet, so this waits for the write in progress, and throws if that has failed. */
-    private void delete(long file) {
-        exclusively.accept(() -> {});
-        files.delete(file);
-    }
-
-    /** Passes the pointers into these files to {@code step} in batches, with no cursor open. Returns false as soon as that does. */
-    private boolean scan(Set<Long> numbers, long stepBytes, Predicate<List<Blob>> step) {
-        for (byte[] from = {}; from != null; afterStep.run()) {
-            var blobs = new ArrayList<Blob>();
-            try (var records = database.scan(Bucket.KEY, from, null)) {
-                long bytes = 0;
-                boolean more = records.next();
-                for (int seen = 0; more && seen < STEP_RECORDS && bytes < stepBytes; seen++, more = records.next()) {
-                    var pointer = BlobPointer.decode(records.value());
-                    if (pointer == null || !numbers.contains(pointer.file())) continue;
-                    blobs.add(new Blob(records.key(), pointer));
-                    bytes += pointer.length();
-                }
-                from = more ? records.key() : null;
-            }
-            if (!blobs.isEmpty() && !step.test(blobs)) return false;
-        }
-        return true;
-    }
-
-    private void relocate(List<Blob> blobs) {
+    private void relocate(List<Map.Entry<byte[], BlobPointer>> values, Runnable afterStep) {
         var copies = new ArrayList<byte[]>();
         try (var reader = files.newReader()) {
-            for (var blob : blobs) copies.add(writer.append(reader.resolve(blob.pointer.encode())));
+            for (var value : values) copies.add(writer.append(reader.read(value.getValue())));
         }
         writer.flush(true);
         afterStep.run();
         exclusively.accept(() -> {
             var batch = new WriteBatch();
-            for (int i = 0; i < blobs.size(); i++) {
-                var blob = blobs.get(i);
-                // A compaction may have deleted the record since the scan.
-                if (Arrays.equals(database.get(Bucket.KEY, blob.key), blob.pointer.encode()))
-                    batch.put(Bucket.KEY, blob.key, copies.get(i));
+            for (int i = 0; i < copies.size(); i++) {
+                var key = values.get(i).getKey();
+                // A compaction may have deleted the record meanwhile.
+                if (values.get(i).getValue().equals(pointers.find(key))) batch.put(Bucket.KEY, key, copies.get(i));
             }
-            database.write(batch, true);
+            database.accept(batch);
         });
     }
 }

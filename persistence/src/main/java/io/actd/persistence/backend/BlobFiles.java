@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -82,6 +83,10 @@ final class BlobFiles implements AutoCloseable {
         return new TreeMap<>(sizes);
     }
 
+    boolean isClosed() {
+        return closed;
+    }
+
     boolean hasSpace(long bytes) {
         try {
             return disk.usableBytes(directory) > bytes;
@@ -148,7 +153,11 @@ final class BlobFiles implements AutoCloseable {
         /** Returns the value for what the database has stored. Fails with a corruption error unless it is intact. */
         byte[] resolve(byte[] stored) {
             var pointer = BlobPointer.decode(stored);
-            if (pointer == null) return stored;
+            return pointer == null ? stored : read(pointer);
+        }
+
+        /** Like {@link #resolve}, for a decoded pointer. */
+        byte[] read(BlobPointer pointer) {
             var file = open.get(pointer.file());
             if (file == null) throw SplitBackend.corruption(path(pointer.file()), "the file is missing");
             var value = new byte[pointer.length()];
@@ -163,7 +172,7 @@ final class BlobFiles implements AutoCloseable {
             } catch (IOException e) {
                 throw failure(e);
             }
-            if (BlobPointer.crcOf(value) == pointer.crc()) return value;
+            if (Checksum.of(value) == pointer.crc()) return value;
             throw SplitBackend.corruption(
                     path(pointer.file()), "the value at byte " + pointer.offset() + " has a wrong checksum");
         }
@@ -203,7 +212,7 @@ final class BlobFiles implements AutoCloseable {
         byte[] append(byte[] value) {
             if (written + buffer.position() >= fileBytes) seal();
             if (file == null) create();
-            var pointer = new BlobPointer(number, written + buffer.position(), value.length, BlobPointer.crcOf(value));
+            var pointer = new BlobPointer(number, written + buffer.position(), value.length, Checksum.of(value));
             for (int done = 0; done < value.length; ) {
                 if (!buffer.hasRemaining()) flush(false);
                 int length = Math.min(buffer.remaining(), value.length - done);
@@ -245,6 +254,11 @@ final class BlobFiles implements AutoCloseable {
             } catch (IOException e) {
                 throw failure(e);
             }
+        }
+
+        /** Leaves the current file if it is one of these. */
+        void leave(Set<Long> numbers) {
+            if (file != null && numbers.contains(number)) seal();
         }
 
         /** Syncs the current file, and leaves it. */

@@ -1,11 +1,13 @@
 package io.actd.persistence.backend;
 
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** The location and the CRC-32C of a value in a blob file. The database stores it in place of the value, and protects it with its own checksum. */
 record BlobPointer(long file, int offset, int length, int crc) {
+    /** The numbers of files start at 1. */
+    static final long NO_FILE = 0;
+
     /** No protobuf message starts with this byte. */
     private static final byte TAG = 0;
 
@@ -33,9 +35,12 @@ record BlobPointer(long file, int offset, int length, int crc) {
                 .array();
     }
 
-    static int crcOf(byte[] value) {
-        var crc = new CRC32C();
-        crc.update(value);
-        return (int) crc.getValue();
+    /** Describes a value that is in the database itself. */
+    static BlobPointer inline(byte[] value) {
+        return new BlobPointer(NO_FILE, 0, value.length, Checksum.of(value));
+    }
+
+    boolean isInline() {
+        return file == NO_FILE;
     }
 }

@@ -163,8 +163,29 @@ public final class BufferedBackend implements AutoCloseable {
     }
 
     /** See {@link Backend#collectBlobs}. Blocking I/O. */
-    public long collectBlobs(Runnable afterStep) {
-        return delegate.collectBlobs(afterStep);
+    public Backend.BlobUsage collectBlobs(boolean thorough, Runnable afterStep) {
+        return delegate.collectBlobs(thorough, afterStep);
+    }
+
+    /** Like {@link Backend#describe}, including buffered records, which come after all stored ones. */
+    public @Nullable RecordBlock describe(byte[] from, byte[] to) {
+        var stored = delegate.describe(from, to);
+        return stored != null ? stored : RecordBlock.read(scan(Bucket.KEY, from, to));
+    }
+
+    /** See {@link Backend#loadPointers}. Blocking I/O. */
+    public boolean loadPointers() {
+        return delegate.loadPointers();
+    }
+
+    /** See {@link Backend#heapBytes}. */
+    public long pointerBytes() {
+        return delegate.heapBytes();
+    }
+
+    /** See {@link Backend#checkpointTarget}. */
+    public Backend.@Nullable CheckpointTarget checkpointTarget() {
+        return delegate.checkpointTarget();
     }
 
     /** See {@link Backend#reclaim}. Blocking I/O. */

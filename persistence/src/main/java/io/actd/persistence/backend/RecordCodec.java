@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** Encodes and decodes the keys and values of the small buckets (spec formats.md). */
 public final class RecordCodec {
@@ -28,6 +29,11 @@ public final class RecordCodec {
         if (bytes.length != Long.BYTES)
             throw new IllegalStateException("not a 64-bit value: " + bytes.length + " bytes");
         return Longs.fromByteArray(bytes);
+    }
+
+    /** Returns the smallest key that is greater than this one. */
+    public static byte[] successor(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
     }
 
     /** Hex without padding, the form of member ids in keys (spec FM-72). */

@@ -49,6 +49,8 @@ import org.jspecify.annotations.Nullable;
 public final class SplitBackend implements Backend {
     /** The directory of the revisions database, inside that of the main database. */
     public static final String REVISIONS = "revisions";
+    /** The directory for the checkpoint of the key index, also inside that of the main database. */
+    public static final String CHECKPOINT = "checkpoint";
 
     private static final byte[] FIRST = {};
 
@@ -90,7 +92,7 @@ public final class SplitBackend implements Backend {
 
         /** Returns the smallest key above the watermark. */
         byte[] end() {
-            return Arrays.copyOf(newest, newest.length + 1);
+            return RecordCodec.successor(newest);
         }
 
         byte[] limit(byte @Nullable [] to) {
@@ -98,6 +100,8 @@ public final class SplitBackend implements Backend {
         }
     }
 
+    private final Path directory;
+    private final long checkpointBytes;
     private final Backend main;
     private final BlobBackend revisions;
     private final Failpoints failpoints;
@@ -113,7 +117,10 @@ public final class SplitBackend implements Backend {
     private boolean mayHaveOrphans = true;
     private boolean unsynced;
 
-    private SplitBackend(Backend main, BlobBackend revisions, Failpoints failpoints) {
+    private SplitBackend(
+            Path directory, Backend main, BlobBackend revisions, Failpoints failpoints, long checkpointBytes) {
+        this.directory = directory;
+        this.checkpointBytes = checkpointBytes;
         this.main = main;
         this.revisions = revisions;
         this.failpoints = failpoints;
@@ -171,7 +178,7 @@ public final class SplitBackend implements Backend {
             revisions = opener.apply(directory.resolve(REVISIONS));
             var blobs = new BlobBackend(revisions, environment.disk(), directory, sizes);
             revisions = blobs;
-            var store = new SplitBackend(main, blobs, environment.failpoints());
+            var store = new SplitBackend(directory, main, blobs, environment.failpoints(), sizes.checkpointBytes());
             if (store.watermark.stored && store.get(Bucket.KEY, store.watermark.newest) == null) {
                 throw corruption(directory.resolve(REVISIONS), "its newest revisions are missing");
             }
@@ -304,8 +311,28 @@ public final class SplitBackend implements Backend {
     }
 
     @Override
-    public long collectBlobs(Runnable afterStep) {
-        return revisions.collectBlobs(afterStep);
+    public BlobUsage collectBlobs(boolean thorough, Runnable afterStep) {
+        return revisions.collectBlobs(thorough, afterStep);
+    }
+
+    @Override
+    public @Nullable RecordBlock describe(byte[] from, byte[] to) {
+        return revisions.describe(from, readable.limit(to));
+    }
+
+    @Override
+    public boolean loadPointers() {
+        return revisions.loadPointers();
+    }
+
+    @Override
+    public long heapBytes() {
+        return revisions.heapBytes();
+    }
+
+    @Override
+    public CheckpointTarget checkpointTarget() {
+        return new CheckpointTarget(directory.resolve(CHECKPOINT), checkpointBytes, watermark.newest);
     }
 
     @Override

@@ -1,20 +1,15 @@
 package io.actd.persistence.mvcc;
 
-import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
+import java.io.UncheckedIOException;
 
 /**
- * Scans the records between two points of the history, oldest first, in bounded steps. Watches, hashes and compactions
+ * Scans the records between two points of the history, oldest first, in bounded steps. Watches and scrubs
  * read the history this way. It holds no resources between steps. Not thread-safe.
  */
 final class HistoryCursor {
     /** Other reads, or flushes, may wait for the thread of a step, so one over large values ends early. */
     private static final long MAX_STEP_BYTES = 16 << 20;
-
-    /** A backend, or a view of it. */
-    interface Source {
-        Backend.Cursor scan(Bucket bucket, byte[] from, byte[] to);
-    }
 
     interface Visitor {
         /** Returns false to end the step, and leave this record to the next one. */
@@ -44,10 +39,10 @@ final class HistoryCursor {
     }
 
     /** Visits at most {@code maxRecords} records, up to the one that reaches {@code maxBytes}. Blocking I/O. */
-    void step(Source source, int maxRecords, long maxBytes, Visitor visitor) {
+    void step(MvccStore store, int maxRecords, long maxBytes, Visitor visitor) {
         if (isFinished()) return;
         long leftBytes = Math.min(maxBytes, MAX_STEP_BYTES);
-        try (var records = source.scan(Bucket.KEY, position.recordKey(), end.recordKey())) {
+        try (var records = store.backend.scan(Bucket.KEY, position.recordKey(), end.recordKey())) {
             for (int seen = 0; records.next(); seen++) {
                 var key = records.key();
                 var record = seen < maxRecords && leftBytes > 0 ? records.value() : null;
@@ -57,6 +52,9 @@ final class HistoryCursor {
                 }
                 leftBytes -= (long) key.length + record.length;
             }
+        } catch (UncheckedIOException e) {
+            store.reportIfDamaged(e);
+            throw e;
         }
         position = end;
     }

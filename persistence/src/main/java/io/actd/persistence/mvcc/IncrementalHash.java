@@ -3,34 +3,37 @@ package io.actd.persistence.mvcc;
 import java.util.OptionalInt;
 
 /**
- * Computes HashKV (spec FM-75) in steps, concurrently with reads and writes. Blocking I/O; not thread-safe.
+ * Computes HashKV (spec FM-75) in steps, concurrently with reads and writes. The result does not depend on how far the last compaction
+ * has come. Blocking I/O; not thread-safe.
  */
 public final class IncrementalHash {
     private final MvccStore store;
     private final long compactedRevision;
-    private final KvHash hash;
-    private final HistoryCursor cursor;
+    private final ChecksumScan scan;
 
     IncrementalHash(MvccStore store, long revision, long compactedRevision) {
         this.store = store;
         this.compactedRevision = compactedRevision;
-        this.hash = new KvHash(store.index, revision, compactedRevision);
-        this.cursor = HistoryCursor.upTo(revision);
+        // Of the compacted records, etcd hashes those that are still current. If no key exists, it hashes all that are
+        // left.
+        long obsoleteAt =
+                compactedRevision < 0 || store.index.all().count(revision) == 0 ? compactedRevision : revision;
+        this.scan = new ChecksumScan(store, revision, obsoleteAt, compactedRevision);
     }
 
-    /** Hashes up to about {@code bytes} of records. Returns false if there is nothing more to read. */
-    public boolean step(long bytes) {
-        if (isInvalidated()) return false;
-        cursor.step(store.backend::scan, Integer.MAX_VALUE, bytes, (recordKey, record) -> {
-            hash.addIfRetained(recordKey, record);
-            return true;
-        });
-        return !cursor.isFinished();
+    /** Hashes for a few milliseconds. Returns false if there is nothing more to do. */
+    public boolean step() {
+        return !isInvalidated() && scan.step(this::isHashed, () -> false);
+    }
+
+    private boolean isHashed(byte[] recordKey, int valueBytes, boolean obsolete) {
+        if (RevisionKeys.main(recordKey) > compactedRevision) return true;
+        return !obsolete && !RevisionKeys.isTombstone(recordKey) && valueBytes > 0;
     }
 
     /** Returns the hash, or empty if it is not finished or a compaction has invalidated it. */
     public OptionalInt value() {
-        return cursor.isFinished() && !isInvalidated() ? OptionalInt.of(hash.value()) : OptionalInt.empty();
+        return scan.isFinished() && !isInvalidated() ? OptionalInt.of(scan.hash()) : OptionalInt.empty();
     }
 
     private boolean isInvalidated() {

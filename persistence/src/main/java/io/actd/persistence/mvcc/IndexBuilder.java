@@ -1,21 +1,20 @@
 package io.actd.persistence.mvcc;
 
-import static io.actd.persistence.mvcc.KeyHistory.putVarint;
-import static io.actd.persistence.mvcc.KeyHistory.readVarint;
-
+import com.google.common.collect.Iterators;
+import io.actd.persistence.mvcc.KeyChange.RunReader;
+import io.actd.persistence.mvcc.KeyChange.RunWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a {@link KeyIndex} by merge sort. Changes are sorted in small batches and kept as packed runs. The runs are
- * merged at the end, so each leaf is built only once, whatever the order of the keys.
+ * merged at the end, so each leaf is built only once, whatever the order of the keys. The runs of a checkpoint are sorted already.
  *
  * <p>Each run repeats the keys, so the runs can be far larger than the index. Once they reach their limit, the index is
  * built and the remaining changes are inserted one by one. That is slower, but needs no more memory than the member
@@ -24,32 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class IndexBuilder {
     private static final int BATCH_BYTES = 512 << 10;
     private static final int CHANGE_BYTES = 80;
-    private static final int CHUNK_BYTES = 16 << 10;
 
-    /**
-     * A stored revision of a key.
-     *
-     * @param recordBytes 0 for a deletion
-     */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Change(byte[] key, long main, int sub, int recordBytes, int liveBytes, long createRevision, long version) {
-        private KeyHistory applyTo(@Nullable KeyHistory existing) {
-            if (recordBytes == 0) return Objects.requireNonNull(existing).deleted(main, sub);
-            return existing == null
-                    ? KeyHistory.loaded(main, sub, recordBytes, liveBytes, createRevision, version)
-                    : existing.putLoaded(main, sub, recordBytes, liveBytes, createRevision, version);
-        }
-
-        private int compare(Change other) {
-            int byKey = Arrays.compareUnsigned(key, other.key);
-            return byKey != 0
-                    ? byKey
-                    : main != other.main ? Long.compare(main, other.main) : Integer.compare(sub, other.sub);
-        }
-    }
-
-    private final List<Change> batch = new ArrayList<>();
-    private final PriorityQueue<Run> runs = new PriorityQueue<>((one, other) -> one.current.compare(other.current));
+    private final List<KeyChange> batch = new ArrayList<>();
+    private final PriorityQueue<RunReader> runs =
+            new PriorityQueue<>((one, other) -> one.current.compare(other.current));
     private int batchBytes;
     private long runBytes;
     private final long maxRunBytes;
@@ -65,108 +42,83 @@ final class IndexBuilder {
     }
 
     /** Adds a change. Changes must arrive in revision order. A deletion whose put is compacted is skipped. */
-    void add(Change change) {
+    void add(KeyChange change) {
         if (built != null) {
-            if (change.recordBytes > 0 || built.get(change.key) != null) built.change(change.key, change::applyTo);
+            var next = change.applyTo(built.get(change.key()));
+            if (next != null) built.change(change.key(), existing -> next);
             return;
         }
         batch.add(change);
-        batchBytes += CHANGE_BYTES + change.key.length;
+        batchBytes += CHANGE_BYTES + change.key().length;
         if (batchBytes < BATCH_BYTES) return;
         flushBatch();
-        if (runBytes >= maxRunBytes) built = build();
+        if (runBytes >= maxRunBytes) build();
     }
 
-    KeyIndex build() {
-        if (built != null) return built;
-        flushBatch();
-        while (!runs.isEmpty()) mergeFrom(runs.remove());
-        if (leafSize == 0) return new KeyIndex(KeyNode.Leaf.EMPTY);
-        finishLeaf();
-        var root = KeyNode.build(leaves);
-        leaves.clear();
-        return new KeyIndex(root);
-    }
-
-    private void flushBatch() {
-        batch.sort(Change::compare);
-        var run = new Run();
-        batch.forEach(run::write);
-        batch.clear();
-        batchBytes = 0;
-        for (var chunk : run.chunks) runBytes += chunk.flip().capacity();
-        runBytes += run.current.key.length;
-        if (run.next()) runs.add(run);
-    }
-
-    private void mergeFrom(Run run) {
-        var nextRun = runs.peek();
-        do {
-            addToLeaf(run.current);
-            if (!run.next()) return;
-        } while (nextRun == null || run.current.compare(nextRun.current) < 0);
+    /** Adds the chunks of a sorted run. It must be called before the index is built. */
+    void addRun(Iterator<ByteBuffer> chunks) {
+        var run = new RunReader(chunks);
+        if (!run.next()) return;
+        runBytes += run.current.key().length;
         runs.add(run);
     }
 
-    private void addToLeaf(Change change) {
-        if (leafSize > 0 && Arrays.equals(keys[leafSize - 1], change.key)) {
-            histories[leafSize - 1] = change.applyTo(histories[leafSize - 1]);
-            return;
+    KeyIndex build() {
+        return build((key, history) -> history);
+    }
+
+    /** Merges the runs, unless that is done already. Each key passes through {@code filter} once its history is complete. */
+    KeyIndex build(KeyNode.Update filter) {
+        if (built != null) return built;
+        flushBatch();
+        byte[] key = null;
+        KeyHistory history = null;
+        for (var run = runs.poll(); run != null; run = advance(run)) {
+            if (!Arrays.equals(key, run.current.key())) {
+                if (key != null && history != null) addToLeaf(key, filter.apply(key, history));
+                key = run.current.key();
+                history = null;
+            }
+            history = run.current.applyTo(history);
         }
-        if (change.recordBytes == 0) return;
+        if (key != null && history != null) addToLeaf(key, filter.apply(key, history));
+        if (leafSize > 0) finishLeaf();
+        built = new KeyIndex(leaves.isEmpty() ? KeyNode.Leaf.EMPTY : KeyNode.build(leaves));
+        leaves.clear();
+        return built;
+    }
+
+    /** Returns the run with the next change. That is often the same run, which then bypasses the queue. */
+    private @Nullable RunReader advance(RunReader run) {
+        if (!run.next()) return runs.poll();
+        var other = runs.peek();
+        if (other == null || run.current.compare(other.current) < 0) return run;
+        runs.remove();
+        runs.add(run);
+        return other;
+    }
+
+    private void flushBatch() {
+        batch.sort(KeyChange::compare);
+        var chunks = new ArrayDeque<ByteBuffer>();
+        var run = new RunWriter(chunks::add);
+        batch.forEach(run::write);
+        run.flush();
+        batch.clear();
+        batchBytes = 0;
+        for (var chunk : chunks) runBytes += chunk.capacity();
+        addRun(Iterators.consumingIterator(chunks.iterator()));
+    }
+
+    private void addToLeaf(byte[] key, @Nullable KeyHistory history) {
+        if (history == null) return;
         if (leafSize == KeyNode.MAX_FANOUT) finishLeaf();
-        keys[leafSize] = change.key;
-        histories[leafSize++] = change.applyTo(null);
+        keys[leafSize] = key;
+        histories[leafSize++] = history;
     }
 
     private void finishLeaf() {
         leaves.add(LeafEntries.of(keys, histories, leafSize));
         leafSize = 0;
-    }
-
-    /** Sorted changes with prefix-compressed keys. Reading a run frees its memory. */
-    private static final class Run {
-        private static final int MAX_VARINTS_BYTES = 80;
-
-        final Deque<ByteBuffer> chunks = new ArrayDeque<>();
-        /** The change that was last written or read. */
-        Change current = new Change(new byte[0], 0, 0, 0, 0, 0, 0);
-
-        void write(Change change) {
-            int different = Arrays.mismatch(current.key, change.key);
-            int shared = different < 0 ? change.key.length : different;
-            int own = change.key.length - shared;
-            if (chunks.isEmpty() || chunks.getLast().remaining() < MAX_VARINTS_BYTES + own)
-                chunks.add(ByteBuffer.allocate(CHUNK_BYTES + own));
-            var out = chunks.getLast();
-            putVarint(out, shared);
-            putVarint(out, own);
-            out.put(change.key, shared, own);
-            putVarint(out, change.main);
-            putVarint(out, change.sub);
-            putVarint(out, change.recordBytes);
-            putVarint(out, change.liveBytes);
-            putVarint(out, change.createRevision);
-            putVarint(out, change.version);
-            current = change;
-        }
-
-        boolean next() {
-            var in = chunks.peek();
-            if (in == null) return false;
-            int shared = (int) readVarint(in);
-            var key = Arrays.copyOf(current.key, shared + (int) readVarint(in));
-            in.get(key, shared, key.length - shared);
-            current = new Change(
-                    key,
-                    readVarint(in),
-                    (int) readVarint(in),
-                    (int) readVarint(in),
-                    (int) readVarint(in),
-                    readVarint(in),
-                    readVarint(in));
-            if (!in.hasRemaining()) chunks.remove();
-            return true;
-        }
     }
 }

@@ -1,5 +1,8 @@
 package io.actd.persistence.mvcc;
 
+import static io.actd.persistence.backend.Varints.putVarint;
+import static io.actd.persistence.backend.Varints.readVarint;
+
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -14,17 +17,19 @@ import org.jspecify.annotations.Nullable;
  * a put.
  */
 public abstract sealed class KeyHistory {
-    /** Six varints of at most ten bytes. */
-    static final int MAX_PACKED_BYTES = 60;
+    /** Seven varints of at most ten bytes. */
+    static final int MAX_PACKED_BYTES = 70;
 
     final int liveBytes;
     final long createRevision;
     final long version;
+    final long lease;
 
-    private KeyHistory(int liveBytes, long createRevision, long version) {
+    private KeyHistory(int liveBytes, long createRevision, long version, long lease) {
         this.liveBytes = liveBytes;
         this.createRevision = createRevision;
         this.version = version;
+        this.lease = lease;
     }
 
     /** A history of one put. This is the common case, so it is kept small. */
@@ -33,8 +38,8 @@ public abstract sealed class KeyHistory {
         private final int sub;
         private final int recordBytes;
 
-        Single(long main, int sub, int recordBytes, int liveBytes, long createRevision, long version) {
-            super(liveBytes, createRevision, version);
+        Single(long main, int sub, int recordBytes, int liveBytes, long createRevision, long version, long lease) {
+            super(liveBytes, createRevision, version, lease);
             this.main = main;
             this.sub = sub;
             this.recordBytes = recordBytes;
@@ -71,9 +76,10 @@ public abstract sealed class KeyHistory {
         }
 
         @Override
-        KeyHistory append(long newMain, long word, int newLiveBytes, long newCreateRevision, long newVersion) {
+        KeyHistory append(
+                long newMain, long word, int newLiveBytes, long newCreateRevision, long newVersion, long newLease) {
             long[] changes = {main, putWord(sub, recordBytes), newMain, word};
-            return new Many(Many.NO_CHUNKS, changes, 0, 2, newLiveBytes, newCreateRevision, newVersion);
+            return new Many(Many.NO_CHUNKS, changes, 0, 2, newLiveBytes, newCreateRevision, newVersion, newLease);
         }
 
         @Override
@@ -83,7 +89,7 @@ public abstract sealed class KeyHistory {
 
         @Override
         long heapBytes() {
-            return 48;
+            return 56;
         }
     }
 
@@ -109,8 +115,16 @@ public abstract sealed class KeyHistory {
         private final long[] changes;
         private final int size;
 
-        Many(long[][] chunks, long[] changes, int skipped, int size, int liveBytes, long createRevision, long version) {
-            super(liveBytes, createRevision, version);
+        Many(
+                long[][] chunks,
+                long[] changes,
+                int skipped,
+                int size,
+                int liveBytes,
+                long createRevision,
+                long version,
+                long lease) {
+            super(liveBytes, createRevision, version, lease);
             this.chunks = chunks;
             this.skipped = skipped;
             this.changes = changes;
@@ -169,7 +183,8 @@ public abstract sealed class KeyHistory {
         }
 
         @Override
-        KeyHistory append(long newMain, long word, int newLiveBytes, long newCreateRevision, long newVersion) {
+        KeyHistory append(
+                long newMain, long word, int newLiveBytes, long newCreateRevision, long newVersion, long newLease) {
             var full = chunks;
             var target = changes;
             int position = inChanges(size);
@@ -184,25 +199,28 @@ public abstract sealed class KeyHistory {
             }
             target[2 * position] = newMain;
             target[2 * position + 1] = word;
-            return new Many(full, target, skipped, size + 1, newLiveBytes, newCreateRevision, newVersion);
+            return new Many(full, target, skipped, size + 1, newLiveBytes, newCreateRevision, newVersion, newLease);
         }
 
         @Override
         KeyHistory suffixFrom(int first) {
             if (first == size - 1 && !isTombstone(first)) {
-                return new Single(main(first), sub(first), recordBytes(first), liveBytes, createRevision, version);
+                return new Single(
+                        main(first), sub(first), recordBytes(first), liveBytes, createRevision, version, lease);
             }
             int position = inChanges(first);
             // Always a copy, because the writer may be appending to the array.
             var rest = Arrays.copyOfRange(changes, 2 * Math.max(0, position), 2 * inChanges(size));
-            if (position >= 0) return new Many(NO_CHUNKS, rest, 0, size - first, liveBytes, createRevision, version);
+            if (position >= 0)
+                return new Many(NO_CHUNKS, rest, 0, size - first, liveBytes, createRevision, version, lease);
             var full = Arrays.copyOfRange(chunks, (first + skipped) / CHUNK, chunks.length);
-            return new Many(full, rest, (first + skipped) % CHUNK, size - first, liveBytes, createRevision, version);
+            return new Many(
+                    full, rest, (first + skipped) % CHUNK, size - first, liveBytes, createRevision, version, lease);
         }
 
         @Override
         long heapBytes() {
-            return 64 + Long.BYTES * (changes.length + 2L * CHUNK * chunks.length);
+            return 72 + Long.BYTES * (changes.length + 2L * CHUNK * chunks.length);
         }
     }
 
@@ -245,7 +263,8 @@ public abstract sealed class KeyHistory {
         return liveBytes;
     }
 
-    abstract KeyHistory append(long newMain, long word, int newLiveBytes, long newCreateRevision, long newVersion);
+    abstract KeyHistory append(
+            long newMain, long word, int newLiveBytes, long newCreateRevision, long newVersion, long newLease);
 
     abstract KeyHistory suffixFrom(int first);
 
@@ -257,17 +276,18 @@ public abstract sealed class KeyHistory {
         return (long) sub << 1 | 1;
     }
 
-    static KeyHistory loaded(long main, int sub, int recordBytes, int liveBytes, long createRevision, long version) {
-        return new Single(main, sub, recordBytes, liveBytes, createRevision, version);
+    static KeyHistory loaded(
+            long main, int sub, int recordBytes, int liveBytes, long createRevision, long version, long lease) {
+        return new Single(main, sub, recordBytes, liveBytes, createRevision, version, lease);
     }
 
     /** Returns the history of a new key; see {@link KeyValueDecoder#baseBytes}. */
-    static KeyHistory created(long main, int sub, int baseBytes, int liveBytes) {
-        return new Single(main, sub, KeyValueDecoder.recordBytes(baseBytes, main, 1), liveBytes, main, 1);
+    static KeyHistory created(long main, int sub, int baseBytes, int liveBytes, long lease) {
+        return new Single(main, sub, KeyValueDecoder.recordBytes(baseBytes, main, 1), liveBytes, main, 1, lease);
     }
 
     /** Returns this history with another put; see {@link KeyValueDecoder#baseBytes}. */
-    final KeyHistory put(long main, int sub, int baseBytes, int liveBytes) {
+    final KeyHistory put(long main, int sub, int baseBytes, int liveBytes, long lease) {
         long created = isLive() ? createRevision() : main;
         long newVersion = version() + 1;
         return append(
@@ -275,16 +295,18 @@ public abstract sealed class KeyHistory {
                 putWord(sub, KeyValueDecoder.recordBytes(baseBytes, created, newVersion)),
                 liveBytes,
                 created,
-                newVersion);
+                newVersion,
+                lease);
     }
 
     /** Appends a stored put. Its create revision and version are given, because earlier changes may be compacted. */
-    final KeyHistory putLoaded(long main, int sub, int recordBytes, int liveBytes, long createRevision, long version) {
-        return append(main, putWord(sub, recordBytes), liveBytes, createRevision, version);
+    final KeyHistory putLoaded(
+            long main, int sub, int recordBytes, int liveBytes, long createRevision, long version, long lease) {
+        return append(main, putWord(sub, recordBytes), liveBytes, createRevision, version, lease);
     }
 
     final KeyHistory deleted(long main, int sub) {
-        return append(main, tombstoneWord(sub), 0, 0, 0);
+        return append(main, tombstoneWord(sub), 0, 0, 0, 0);
     }
 
     /**
@@ -299,36 +321,34 @@ public abstract sealed class KeyHistory {
         putVarint(out, main(0));
         putVarint(out, sub(0));
         putVarint(out, recordBytes(0));
-        putVarint(out, version());
+        putVarint(out, version() << 1 | (lease == 0 ? 0 : 1));
         putVarint(out, isLive() ? main(0) - createRevision() : main(1) - main(0));
         putVarint(out, isLive() ? recordBytes(0) - liveBytes() : sub(1));
+        if (lease != 0) putVarint(out, lease);
     }
 
     static KeyHistory unpack(ByteBuffer in) {
         long main = readVarint(in);
         int sub = (int) readVarint(in);
         int recordBytes = (int) readVarint(in);
-        long version = readVarint(in);
+        long versionAndFlag = readVarint(in);
+        long version = versionAndFlag >>> 1;
         long distance = readVarint(in);
         int last = (int) readVarint(in);
+        long lease = (versionAndFlag & 1) == 0 ? 0 : readVarint(in);
         return version > 0
-                ? new Single(main, sub, recordBytes, recordBytes - last, main - distance, version)
-                : new Single(main, sub, recordBytes, 0, 0, 0).deleted(main + distance, last);
+                ? new Single(main, sub, recordBytes, recordBytes - last, main - distance, version, lease)
+                : new Single(main, sub, recordBytes, 0, 0, 0, 0).deleted(main + distance, last);
     }
 
-    static void putVarint(ByteBuffer out, long varint) {
-        long rest = varint;
-        for (; rest >>> 7 != 0; rest >>>= 7) out.put((byte) (rest | 0x80));
-        out.put((byte) rest);
+    /** Returns the revision of the newest change. */
+    final long lastChange() {
+        return main(size() - 1);
     }
 
-    static long readVarint(ByteBuffer in) {
-        long varint = 0;
-        for (int shift = 0; ; shift += 7) {
-            byte next = in.get();
-            varint |= (next & 0x7fL) << shift;
-            if (next >= 0) return varint;
-        }
+    /** Returns the oldest revision at which a compaction removes a change, or {@link Long#MAX_VALUE} if there is none. */
+    final long compactableAt() {
+        return size() == 1 ? Long.MAX_VALUE : main(1);
     }
 
     /** Returns true if the newest change is a put. */

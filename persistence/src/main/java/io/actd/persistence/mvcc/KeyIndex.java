@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The in-memory index from every key to its history. A key that was put once and shares a prefix with its neighbours
  * needs about 15 to 25 bytes.
  *
- * <p>Readers take no lock. The writer and a compaction exclude each other, one key at a time.
+ * <p>Readers take no lock. The writer and a compaction exclude each other, one key or leaf at a time.
  */
 final class KeyIndex {
     /** The approximate size that a tombstone adds to a packed history. */
@@ -65,12 +65,12 @@ final class KeyIndex {
      * @param baseBytes see {@link KeyValueDecoder#baseBytes}
      * @param liveBytes see {@link KeyHistory#liveBytes}
      */
-    KeyHistory put(byte[] key, long main, int sub, int baseBytes, int liveBytes) {
+    KeyHistory put(byte[] key, long main, int sub, int baseBytes, int liveBytes, long lease) {
         return change(
                 key,
                 existing -> existing == null
-                        ? KeyHistory.created(main, sub, baseBytes, liveBytes)
-                        : existing.put(main, sub, baseBytes, liveBytes));
+                        ? KeyHistory.created(main, sub, baseBytes, liveBytes, lease)
+                        : existing.put(main, sub, baseBytes, liveBytes, lease));
     }
 
     /** Adds the deletion of a live key. Writer only. */
@@ -87,13 +87,19 @@ final class KeyIndex {
         return next;
     }
 
-    /** Removes the changes of one key that a compaction at this revision makes unreachable. */
-    synchronized void compact(byte[] key, long revision) {
-        var existing = get(key);
-        if (existing == null) return;
-        var left = existing.compacted(revision);
-        if (left == null) setRoot(KeyNode.root(root.without(key)));
-        else if (left != existing) setHistory(key, left);
+    /** Updates every key of the leaf that has this key, and packs the leaf once. */
+    synchronized void updateLeaf(byte[] key, KeyNode.Update update) {
+        setRoot(KeyNode.root(root.withLeafUpdated(key, update)));
+    }
+
+    /**
+     * Removes the changes that a compaction at this revision makes unreachable from one leaf. Returns false if no leaf has any.
+     */
+    synchronized boolean compactNextLeaf(long revision) {
+        var keys = all().ascending(node -> node.compactableAt <= revision);
+        if (!keys.next()) return false;
+        updateLeaf(keys.key(), (key, history) -> history.compacted(revision));
+        return true;
     }
 
     private void setHistory(byte[] key, KeyHistory history) {

@@ -16,7 +16,7 @@ abstract sealed class KeyNode {
     static final int MAX_FANOUT = 64;
 
     /** The shallow size of a node. */
-    private static final int OBJECT_BYTES = 56;
+    private static final int OBJECT_BYTES = 72;
 
     /** The estimated heap of this subtree, in bytes. Writer only. */
     long heapBytes;
@@ -29,11 +29,24 @@ abstract sealed class KeyNode {
     /** The greatest create revision of the live keys, or 0 if there are none. */
     final long maxCreateRevision;
 
+    // The next two fields change in place, like the histories. A reader sees them as of the published revision, or
+    // later.
+    /** No key in this subtree has a change after this revision. */
+    long lastChange;
+    /** A compaction below this revision removes nothing from this subtree. */
+    long compactableAt = Long.MAX_VALUE;
+
     private KeyNode(int live, long livenessRevision, long minCreateRevision, long maxCreateRevision) {
         this.live = live;
         this.livenessRevision = livenessRevision;
         this.minCreateRevision = minCreateRevision;
         this.maxCreateRevision = maxCreateRevision;
+    }
+
+    /** Widens {@link #lastChange} and {@link #compactableAt} so that they hold for another history or subtree too. */
+    final void include(long otherLastChange, long otherCompactableAt) {
+        lastChange = Math.max(lastChange, otherLastChange);
+        compactableAt = Math.min(compactableAt, otherCompactableAt);
     }
 
     /** The heap for a reference to an array, and for the array unless it is null. */
@@ -60,19 +73,25 @@ abstract sealed class KeyNode {
             long livenessRevision = 0;
             long first = Long.MAX_VALUE;
             long last = 0;
+            long lastChange = 0;
+            long compactableAt = Long.MAX_VALUE;
             for (int at = 0; at < entries.size(); at++) {
                 var history = entries.history(at);
+                lastChange = Math.max(lastChange, history.lastChange());
+                compactableAt = Math.min(compactableAt, history.compactableAt());
                 livenessRevision = Math.max(livenessRevision, lastLivenessChange(history));
                 if (!history.isLive()) continue;
                 live++;
                 first = Math.min(first, history.createRevision());
                 last = Math.max(last, history.createRevision());
             }
-            return new Leaf(entries, live, livenessRevision, first, last);
+            var leaf = new Leaf(entries, live, livenessRevision, first, last);
+            leaf.include(lastChange, compactableAt);
+            return leaf;
         }
 
         private static long lastLivenessChange(KeyHistory history) {
-            return history.isLive() ? history.createRevision() : history.main(history.size() - 1);
+            return history.isLive() ? history.createRevision() : history.lastChange();
         }
 
         @Override
@@ -98,6 +117,7 @@ abstract sealed class KeyNode {
         long setHistory(byte[] key, KeyHistory history) {
             long before = heapBytes;
             var present = entries;
+            include(history.lastChange(), history.compactableAt());
             heapBytes += present.setHistory(search(key), history);
             if (history.isPackable()) {
                 entries = present.repackIfWorthwhile();
@@ -117,21 +137,29 @@ abstract sealed class KeyNode {
             if (wasBound && (at + 1 == size() || history(at + 1).createRevision() != oldCreateRevision))
                 return withAggregates(newEntries);
             boolean isLive = history.isLive();
-            return new Leaf(
+            var leaf = new Leaf(
                     newEntries,
                     live + (isLive ? 1 : 0) - (oldCreateRevision != 0 ? 1 : 0),
                     Math.max(livenessRevision, lastLivenessChange(history)),
                     isLive ? Math.min(minCreateRevision, history.createRevision()) : minCreateRevision,
                     Math.max(maxCreateRevision, history.createRevision()));
+            leaf.include(lastChange, compactableAt);
+            leaf.include(history.lastChange(), history.compactableAt());
+            return leaf;
         }
 
         @Override
         @Nullable
-        KeyNode without(byte[] key) {
-            return size() == 1
-                    ? null
-                    : new Leaf(
-                            entries.removed(search(key)), live, livenessRevision, minCreateRevision, maxCreateRevision);
+        KeyNode withLeafUpdated(byte[] key, Update update) {
+            var keys = new byte[size()][];
+            var histories = new KeyHistory[size()];
+            int kept = 0;
+            for (int at = 0; at < keys.length; at++) {
+                keys[kept] = key(at);
+                var history = update.apply(keys[kept], history(at));
+                if (history != null) histories[kept++] = history;
+            }
+            return kept == 0 ? null : withAggregates(LeafEntries.of(keys, histories, kept));
         }
 
         @Override
@@ -171,7 +199,10 @@ abstract sealed class KeyNode {
             }
             var branch = new Branch(keys, children, live, livenessRevision, first, last);
             branch.heapBytes = OBJECT_BYTES;
-            for (var child : children) branch.heapBytes += Integer.BYTES + child.heapBytes;
+            for (var child : children) {
+                branch.heapBytes += Integer.BYTES + child.heapBytes;
+                branch.include(child.lastChange, child.compactableAt);
+            }
             for (var key : keys) branch.heapBytes += heapBytes(key);
             return branch;
         }
@@ -180,6 +211,7 @@ abstract sealed class KeyNode {
         long setHistory(byte[] key, KeyHistory history) {
             long grown = children[childOf(key)].setHistory(key, history);
             heapBytes += grown;
+            include(history.lastChange(), history.compactableAt());
             return grown;
         }
 
@@ -238,16 +270,21 @@ abstract sealed class KeyNode {
                     Math.min(minCreateRevision, child.minCreateRevision),
                     Math.max(maxCreateRevision, child.maxCreateRevision));
             branch.heapBytes = heapBytes - old.heapBytes + child.heapBytes;
+            branch.include(lastChange, compactableAt);
+            branch.include(child.lastChange, child.compactableAt);
             return branch;
         }
 
         @Override
         @Nullable
-        KeyNode without(byte[] key) {
+        KeyNode withLeafUpdated(byte[] key, Update update) {
             int at = childOf(key);
-            var child = children[at].without(key);
-            if (child != null) return replaced(at, child);
-            return keys.length == 1 ? null : withAggregates(removeAt(keys, at), removeAt(children, at));
+            var child = children[at].withLeafUpdated(key, update);
+            if (child == null)
+                return keys.length == 1 ? null : withAggregates(removeAt(keys, at), removeAt(children, at));
+            var newChildren = children.clone();
+            newChildren[at] = child;
+            return withAggregates(keys, newChildren);
         }
 
         @Override
@@ -315,8 +352,14 @@ abstract sealed class KeyNode {
     /** Returns a copy with a new history for a key that was added, created or deleted. */
     abstract KeyNode with(byte[] key, KeyHistory history);
 
-    /** Returns a copy without a deleted key that it contains, or null if that was the last key. */
-    abstract @Nullable KeyNode without(byte[] key);
+    /** Computes the new history of a key, or null to remove the key. */
+    interface Update {
+        @Nullable
+        KeyHistory apply(byte[] key, KeyHistory history);
+    }
+
+    /** Returns a copy in which every key of one leaf is updated, or null if no key is left. It is the leaf that {@link #leafOf} finds. */
+    abstract @Nullable KeyNode withLeafUpdated(byte[] key, Update update);
 
     abstract KeyNode subNode(int lowerBound, int to);
 }

@@ -4,6 +4,7 @@ import io.actd.persistence.mvcc.KeyNode.Branch;
 import io.actd.persistence.mvcc.KeyNode.Leaf;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -145,12 +146,17 @@ public final class KeySlice {
 
     /** Returns a cursor from the first key on. It also visits the keys that are deleted but not compacted yet. */
     public Cursor ascending() {
-        return new Cursor(false);
+        return ascending(node -> true);
+    }
+
+    /** Like {@link #ascending()}, but skips the subtrees that the filter rejects. */
+    Cursor ascending(Predicate<KeyNode> filter) {
+        return new Cursor(false, filter);
     }
 
     /** Like {@link #ascending}, from the last key on. */
     public Cursor descending() {
-        return new Cursor(true);
+        return new Cursor(true, node -> true);
     }
 
     /**
@@ -159,6 +165,7 @@ public final class KeySlice {
      */
     public final class Cursor {
         private final boolean descending;
+        private final Predicate<KeyNode> filter;
         private Leaf leaf = Leaf.EMPTY;
         private int at;
         /** The number of keys of the slice that follow the current one in this leaf. */
@@ -168,7 +175,8 @@ public final class KeySlice {
 
         private byte @Nullable [] restTo = to;
 
-        private Cursor(boolean descending) {
+        private Cursor(boolean descending, Predicate<KeyNode> filter) {
+            this.filter = filter;
             this.descending = descending;
         }
 
@@ -182,6 +190,7 @@ public final class KeySlice {
 
         /** Moves to the next key in this subtree; returns false if there is none. */
         private boolean enter(KeyNode node) {
+            if (!filter.test(node)) return false;
             if (node instanceof Branch branch) {
                 int first = branch.childOf(restFrom);
                 int last = restTo == null ? branch.children.length - 1 : branch.childOf(restTo);

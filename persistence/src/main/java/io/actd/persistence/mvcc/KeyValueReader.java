@@ -1,21 +1,26 @@
 package io.actd.persistence.mvcc;
 
 import com.google.protobuf.WireFormat;
+import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.Varints;
 import io.actd.protocol.mvcc.KeyValue;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches records by revision: from the cache, then from the write buffer, then from the backend. Thread-safe. */
-record KeyValueReader(BufferedBackend backend, RecordCache cache) {
+record KeyValueReader(BufferedBackend backend, RecordCache cache, Consumer<UncheckedIOException> onFailure) {
     /** A record that is not cached, with its position in the selection. */
-    private record Miss(long main, int sub, int position) {}
+    private record Miss(long main, int sub, int bytes, int position) {}
 
     private static final Comparator<Miss> STORAGE_ORDER =
             Comparator.comparingLong(Miss::main).thenComparingInt(Miss::sub);
@@ -49,8 +54,8 @@ record KeyValueReader(BufferedBackend backend, RecordCache cache) {
         var offsets = new int[selection.size()];
         var misses = new ArrayList<Miss>(0);
         for (int i = 0; i < offsets.length; i++) {
-            KeyHistory.putVarint(encoded, (long) field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED);
-            KeyHistory.putVarint(encoded, selection.recordBytes(i));
+            Varints.putVarint(encoded, (long) field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            Varints.putVarint(encoded, selection.recordBytes(i));
             offsets[i] = encoded.position();
             copyIfCached(selection, i, encoded, offsets[i], misses);
             encoded.position(offsets[i] + selection.recordBytes(i));
@@ -60,13 +65,29 @@ record KeyValueReader(BufferedBackend backend, RecordCache cache) {
 
     private boolean copyIfCached(RangeSelection selection, int at, ByteBuffer target, int offset, List<Miss> misses) {
         boolean cached = cache.copyTo(selection.main(at), selection.sub(at), target, offset, selection.recordBytes(at));
-        if (!cached) misses.add(new Miss(selection.main(at), selection.sub(at), at));
+        if (!cached) misses.add(new Miss(selection.main(at), selection.sub(at), selection.recordBytes(at), at));
         return cached;
     }
 
     /** Passes each record with its position to {@code sink}, and caches it. Returns false if one does not exist. */
     private boolean fetch(List<Miss> misses, ObjIntConsumer<byte[]> sink) {
-        if (misses.size() > MAX_POINT_LOOKUPS) return fetchByScan(misses, sink);
+        try {
+            if (misses.size() <= MAX_POINT_LOOKUPS) return fetchEach(misses, sink);
+            misses.sort(STORAGE_ORDER);
+            // The backend finds a large record through its pointer in memory. A small one is in the database.
+            var large = misses.stream()
+                    .collect(
+                            Collectors.partitioningBy(miss -> miss.bytes >= BlobBackend.Sizes.DEFAULT.minValueBytes()));
+            var small = large.getOrDefault(false, List.of());
+            return fetchEach(large.getOrDefault(true, List.of()), sink)
+                    && (small.isEmpty() || fetchByScan(small, sink));
+        } catch (UncheckedIOException e) {
+            onFailure.accept(e);
+            throw e;
+        }
+    }
+
+    private boolean fetchEach(List<Miss> misses, ObjIntConsumer<byte[]> sink) {
         for (var miss : misses) {
             var record = backend.get(Bucket.KEY, RevisionKeys.put(miss.main, miss.sub));
             if (record == null) return false;
@@ -78,7 +99,6 @@ record KeyValueReader(BufferedBackend backend, RecordCache cache) {
 
     // Makes one pass over the records in storage order, and steps over small gaps instead of seeking.
     private boolean fetchByScan(List<Miss> misses, ObjIntConsumer<byte[]> sink) {
-        misses.sort(STORAGE_ORDER);
         var first = misses.getFirst();
         var last = misses.getLast();
         try (var records =

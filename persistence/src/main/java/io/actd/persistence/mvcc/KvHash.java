@@ -4,7 +4,7 @@ import io.actd.persistence.backend.Bucket;
 import java.util.zip.CRC32C;
 
 /**
- * Computes HashKV over revision records in ascending order (spec MT-15, FM-75).
+ * Computes HashKV by reading the records of a file in ascending order (spec MT-15, FM-75). An open store uses {@link IncrementalHash}.
  *
  * <p>The specification defines the set <i>keep</i>: for every key, its newest change at or below the hashed revision,
  * unless that is a tombstone. If the set is empty, no record is skipped for being absent from it.
@@ -25,19 +25,14 @@ final class KvHash {
     }
 
     /** Adds the next record, unless an unfinished compaction is going to delete it. */
-    void addIfRetained(byte[] key, byte[] value) {
+    void add(byte[] key, byte[] value) {
         long main = RevisionKeys.main(key);
-        int sub = RevisionKeys.sub(key);
-        var history = RevisionKeys.isTombstone(key) ? null : index.get(KeyValueDecoder.key(value));
-        if (main > compactRevision || (history != null && history.isNewestAt(compactRevision, main, sub)))
-            add(key, value, history != null && history.isNewestAt(revision, main, sub));
-    }
-
-    /** Adds the next record; {@code kept} is whether it is in the set <i>keep</i>. */
-    void add(byte[] key, byte[] value, boolean kept) {
-        long main = RevisionKeys.main(key);
-        if (main <= compactRevision && !keepIsEmpty && !kept) return;
-        if (main == compactRevision && RevisionKeys.isTombstone(key)) return;
+        if (main <= compactRevision) {
+            var history = RevisionKeys.isTombstone(key) ? null : index.get(KeyValueDecoder.key(value));
+            if (history == null
+                    || !history.isNewestAt(keepIsEmpty ? compactRevision : revision, main, RevisionKeys.sub(key)))
+                return;
+        }
         crc.update(key);
         crc.update(value);
     }

@@ -174,10 +174,6 @@ final class LeafEntries {
         return of(allKeys, allHistories, size() + 1);
     }
 
-    LeafEntries removed(int at) {
-        return spliced(at, at + 1, new byte[0]);
-    }
-
     /** Returns a copy in which one entry replaces the entries in [from, to). Its key must have the common prefix. */
     private LeafEntries spliced(int from, int to, byte[] key, KeyHistory history) {
         var out = ByteBuffer.allocate(maxEntryBytes(key));
@@ -189,11 +185,11 @@ final class LeafEntries {
                 copy.packed, prefixBytes, copy.offsets, with(copy.keys, copy.size(), from, key), copy.histories);
     }
 
-    /** Returns a copy in which an encoded entry, or nothing if it is empty, replaces the entries in [from, to). */
+    /** Returns a copy in which an encoded entry replaces the entries in [from, to). */
     private LeafEntries spliced(int from, int to, byte[] entry) {
-        int end = entry.length == 0 ? from : from + 1;
+        int end = from + 1;
         var newOffsets = Arrays.copyOf(offsets, size() - to + end);
-        if (end > from) newOffsets[from] = (char) start(from);
+        newOffsets[from] = (char) start(from);
         int shift = start(from) + entry.length - start(to);
         for (int at = to; at < size(); at++) newOffsets[at - to + end] = (char) (offsets[at] + shift);
         return new LeafEntries(

@@ -1,5 +1,6 @@
 package io.actd.persistence.mvcc;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
@@ -8,10 +9,13 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.raft.LogRollbackException;
+import java.io.UncheckedIOException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -78,14 +82,26 @@ public final class MvccStore {
     final KeyValueReader records;
     final CompactionQueue compactions;
     final OpenReads openReads;
+    final IndexCheckpoint checkpoint;
+    /** The compacted revision when the store was loaded. */
+    final long loadedCompaction;
+    /** The revision of the last compaction that has deleted all its records, or -1. */
+    volatile long finishedCompaction;
+
     private final OperationCounters operations = new OperationCounters();
     // These count the records of bucket `key` and the bytes of their keys and values. The other buckets are small.
     private final AtomicLong addedRecords = new AtomicLong();
     private final AtomicLong addedBytes = new AtomicLong();
-    final AtomicLong removedRecords = new AtomicLong();
-    final AtomicLong removedBytes = new AtomicLong();
+    private final AtomicLong removedRecords = new AtomicLong();
+    private final AtomicLong removedBytes = new AtomicLong();
     private final Object defragmentLock = new Object();
+    /** The removed bytes when the last defragmentation began. */
     private volatile long reclaimedBytes;
+    /** The garbage that the last defragmentation has left in blob files. */
+    private volatile long toleratedBytes;
+
+    private final boolean loadedFromCheckpoint;
+    private volatile Consumer<String> damageListener = reason -> {};
     // Monotonic.
     private volatile long revision;
     // Monotonic; advanced before anything is deleted.
@@ -109,13 +125,14 @@ public final class MvccStore {
         this.index = loaded.index();
         this.listeners = loaded.listeners;
         this.cache = new RecordCache(environment.memory().of(CACHE).limitBytes());
-        this.records = new KeyValueReader(backend, cache);
+        this.records = new KeyValueReader(backend, cache, this::reportIfDamaged);
         this.compactions = new CompactionQueue(backend);
         this.openReads = new OpenReads(environment.clock());
-        addedRecords.set(loaded.records());
-        addedBytes.set(loaded.recordBytes());
+        addedRecords.set(loaded.records().records());
+        addedBytes.set(loaded.records().bytes());
         // Only a defragmentation frees what earlier compactions and crashes have left in blob files.
-        this.reclaimedBytes = -Math.max(0, backend.sizeBytes() - loaded.recordBytes());
+        this.reclaimedBytes =
+                -Math.max(0, backend.sizeBytes() - loaded.records().bytes());
         this.keyCount = index.liveKeys();
         loaded.drainLeases(leaseListener);
         long scheduled = StoreLoader.decodeRevision(backend.get(Bucket.META, CompactionQueue.SCHEDULED));
@@ -123,13 +140,18 @@ public final class MvccStore {
         // FM-66; R-9: never below the last accepted compaction.
         this.revision = Math.max(Math.max(1, loaded.lastMain()), Math.max(scheduled, finished));
         this.compactedRevision = Math.max(scheduled, finished);
-        if (scheduled > finished) compactions.add(new PhysicalCompaction(this, scheduled, finished, true));
+        this.loadedCompaction = scheduled;
+        this.finishedCompaction = finished;
+        this.loadedFromCheckpoint = !loaded.segments().isEmpty();
+        this.checkpoint = new IndexCheckpoint(this, loaded);
+        if (scheduled > finished)
+            compactions.add(new PhysicalCompaction(this, scheduled, finished, false, loaded.compactedRecords()));
     }
 
     /**
-     * Loads the key index from the backend (spec FM-66). The caller must resume an interrupted compaction.
+     * Loads the key index from its checkpoint and from the backend (spec FM-66). The caller must resume an interrupted compaction.
      *
-     * @param listeners get the compacted revision and each stored change during the load, and all writes afterwards
+     * @param listeners get the compacted revision and each change that the load reads, and all writes afterwards
      */
     public static MvccStore load(
             BufferedBackend backend,
@@ -138,9 +160,7 @@ public final class MvccStore {
             WriteListener... listeners) {
         var loader = new StoreLoader(
                 environment.memory().of(MemoryBudgets.Budget.STATE).limitBytes() / 4, List.of(listeners));
-        long compacted = StoreLoader.decodeRevision(backend.get(Bucket.META, CompactionQueue.SCHEDULED));
-        for (var listener : listeners) listener.onCompacted(compacted);
-        backend.forEach(Bucket.KEY, loader::add);
+        loader.load(backend, environment);
         return new MvccStore(backend, environment, loader, leaseListener);
     }
 
@@ -164,9 +184,9 @@ public final class MvccStore {
         return addedRecords.get() - removedRecords.get();
     }
 
-    /** Estimates the heap used by the key index in bytes, including the capacity to delete every key. */
+    /** Estimates the heap used by the key index and the pointers in bytes. That includes the index's capacity to delete every key. */
     public long indexBytes() {
-        return index.heapBytes();
+        return index.heapBytes() + backend.pointerBytes();
     }
 
     /** Returns the memory outside the heap that cached key-values use, in bytes. */
@@ -370,6 +390,45 @@ public final class MvccStore {
         return listeners.stream().anyMatch(WriteListener::scansOnCompaction);
     }
 
+    RecordCount added() {
+        return new RecordCount(addedRecords.get(), addedBytes.get());
+    }
+
+    void countRemoved(RecordCount count) {
+        removedRecords.addAndGet(count.records());
+        removedBytes.addAndGet(count.bytes());
+    }
+
+    /** Returns the checkpoint of the key index. Its steps must run on the thread that runs the compactions. */
+    public IndexCheckpoint checkpoint() {
+        return checkpoint;
+    }
+
+    /** Returns whether the load has skipped records, whose checksums only a {@link Scrub} verifies. */
+    public boolean isLoadedFromCheckpoint() {
+        return loadedFromCheckpoint;
+    }
+
+    /** See {@link Backend#loadPointers}. Blocking I/O. */
+    public boolean loadPointers() {
+        return backend.loadPointers();
+    }
+
+    /** Sets the only listener that is told why a read has found the store damaged. It runs on the reader's thread, and must not block. */
+    public void setDamageListener(Consumer<String> listener) {
+        damageListener = listener;
+    }
+
+    /**
+     * Tells the listener if a failure is a wrong checksum or a missing file, and returns whether it is. A full disk is no reason to distrust
+     * the store.
+     */
+    public boolean reportIfDamaged(UncheckedIOException failure) {
+        if (!(Throwables.getRootCause(failure) instanceof LogRollbackException damage)) return false;
+        damageListener.accept(String.valueOf(damage.getMessage()));
+        return true;
+    }
+
     /** Begins a write at {@code revision() + 1}. Writer thread only; at most one write may be open. */
     public WriteTxn write() {
         if (writing) throw new IllegalStateException("the previous write has not been committed");
@@ -421,7 +480,7 @@ public final class MvccStore {
         backend.put(Bucket.META, CompactionQueue.SCHEDULED, RevisionKeys.start(atRevision));
         compactedRevision = atRevision;
         // Each compaction subsumes the earlier ones, so a full queue can drop one. The hash is then unknown.
-        compactions.add(new PhysicalCompaction(this, atRevision, previous, compactions.dropLastIfFull()));
+        compactions.add(new PhysicalCompaction(this, atRevision, previous, !compactions.dropLastIfFull(), null));
         for (var listener : listeners) listener.onCompacted(atRevision);
         return null;
     }
@@ -459,7 +518,7 @@ public final class MvccStore {
             if (error != null) return new HashResult(error, 0, compacted, atRevision, current);
             long at = atRevision == 0 ? current : atRevision;
             var run = incrementalHash(at, compacted);
-            while (run.step(Long.MAX_VALUE)) {}
+            while (run.step()) {}
             var hash = run.value();
             if (hash.isPresent()) return new HashResult(null, hash.getAsInt(), compacted, at, current);
         }
@@ -489,12 +548,13 @@ public final class MvccStore {
      * Returns the space of deleted records to the file system, in chunks so that flushes can run in between. Blocking
      * I/O.
      *
+     * @param thorough whether to free nearly all space, or to keep the blob files that are mostly in use
      * @param pause called after each chunk with its duration in nanoseconds, so that the caller can yield disk and CPU
      */
-    public void defragment(LongConsumer pause) {
+    public void defragment(boolean thorough, LongConsumer pause) {
         synchronized (defragmentLock) {
             reclaimedBytes = removedBytes.get();
-            reclaimInChunks(pause);
+            reclaimInChunks(thorough, pause);
         }
     }
 
@@ -506,15 +566,15 @@ public final class MvccStore {
      */
     public boolean isFragmented(boolean outOfSpace) {
         long threshold = outOfSpace ? 1 + sizeInUseBytes() / 20 : Math.max(MIN_RECLAIMABLE_BYTES, sizeInUseBytes() / 4);
-        return reclaimableBytes() >= threshold;
+        return (outOfSpace ? reclaimableBytes() : removedBytes.get() - reclaimedBytes) >= threshold;
     }
 
     /**
-     * Returns the size of the records that compactions have deleted since the last {@link #defragment}. For the time before the store was
+     * Returns the size of the records that compactions have deleted, and that a thorough {@link #defragment} would free. For the time before the store was
      * loaded, that is estimated as all space beyond its key-values.
      */
     public long reclaimableBytes() {
-        return removedBytes.get() - reclaimedBytes;
+        return removedBytes.get() - reclaimedBytes + toleratedBytes;
     }
 
     /** Returns how much space deleted records may take before the member defragments the store. By default there is no limit. */
@@ -527,15 +587,16 @@ public final class MvccStore {
         maxWastedBytes = bytes;
     }
 
-    private void reclaimInChunks(LongConsumer pause) {
+    private void reclaimInChunks(boolean thorough, LongConsumer pause) {
         var startNanos = new AtomicLong(environment.clock().nanoTime());
         Runnable afterStep = () -> {
             pause.accept(environment.clock().nanoTime() - startNanos.get());
             startNanos.set(environment.clock().nanoTime());
         };
-        long blobBytes = backend.collectBlobs(afterStep);
+        var blobs = backend.collectBlobs(thorough, afterStep);
+        toleratedBytes = thorough ? 0 : blobs.garbageBytes();
         long end = revision + 1;
-        long step = Math.max(1, end / Math.max(1, (sizeBytes() - blobBytes) / RECLAIM_CHUNK_BYTES));
+        long step = Math.max(1, end / Math.max(1, (sizeBytes() - blobs.sizeBytes()) / RECLAIM_CHUNK_BYTES));
         for (long from = 0; from < end; from += step) {
             backend.reclaim(Bucket.KEY, RevisionKeys.start(from), RevisionKeys.start(from + step));
             afterStep.run();

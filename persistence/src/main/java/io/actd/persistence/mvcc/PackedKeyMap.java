@@ -1,7 +1,7 @@
 package io.actd.persistence.mvcc;
 
-import static io.actd.persistence.mvcc.KeyHistory.putVarint;
-import static io.actd.persistence.mvcc.KeyHistory.readVarint;
+import static io.actd.persistence.backend.Varints.putVarint;
+import static io.actd.persistence.backend.Varints.readVarint;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;

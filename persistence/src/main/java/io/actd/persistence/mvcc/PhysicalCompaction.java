@@ -3,40 +3,48 @@ package io.actd.persistence.mvcc;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.mvcc.MvccStore.HashResult;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans the records up to the compacted revision, and deletes the unreachable ones from the index and the backend. It
- * also hashes the records as they were before the compaction (spec FM-67, FM-76).
+ * Deletes the records that a compaction has made unreachable, and hashes the records as they were before (spec FM-67, FM-76). It reads no
+ * value, because the index knows which records are unreachable and the backend knows their checksums.
  *
- * <p>The index determines which records are retained, and deleting one does not affect the others. An interrupted
- * compaction can therefore simply restart from the beginning.
- * Each step is durable, and the last one records that the compaction is finished (spec C-4, D11).
+ * <p>It takes these steps in order:
+ *
+ * <ol>
+ * <li>It brings the {@link IndexCheckpoint} up to the compacted revision, because a start cannot replay records that are deleted.
+ * <li>It waits for the open reads of older revisions.
+ * <li>It deletes the records in ascending order, so a tombstone outlives the puts that it hides. Each batch is durable. After a crash,
+ *     the compaction simply begins again.
+ * <li>It records that it is finished (spec C-4, D11).
+ * <li>It removes the deleted revisions from the index. Until then, a concurrent {@link IncrementalHash} needs them there.
+ * </ol>
  */
 public final class PhysicalCompaction {
     private final MvccStore store;
     private final long revision;
     private final long previousCompact;
-    private final boolean resumed;
+    private final boolean keepsHash;
     private final long acceptedNanos;
-    private final HistoryCursor cursor;
-    private @Nullable KvHash hash;
+    /** What the loader has counted up to the revision, if an earlier process began this compaction. */
+    private final @Nullable RecordCount loaded;
+
+    private @Nullable ChecksumScan scan;
+    private boolean noKeyExists;
+    private WriteBatch deletions = new WriteBatch();
+    private RecordCount batch = RecordCount.NONE;
     private boolean finished;
     private long removedRecords;
     private long indexNanos;
 
-    /**
-     * Creates a compaction.
-     *
-     * @param resumed true if records may already be missing, in which case the hash would be wrong and is discarded
-     */
-    PhysicalCompaction(MvccStore store, long revision, long previousCompact, boolean resumed) {
+    /** @param keepsHash false if the records are not those that the previous compaction has left, so that the hash would be wrong */
+    PhysicalCompaction(
+            MvccStore store, long revision, long previousCompact, boolean keepsHash, @Nullable RecordCount loaded) {
         this.store = store;
         this.revision = revision;
         this.previousCompact = previousCompact;
-        this.resumed = resumed;
-        this.cursor = HistoryCursor.upTo(revision);
+        this.keepsHash = keepsHash;
+        this.loaded = loaded;
         this.acceptedNanos = store.environment.clock().nanoTime();
     }
 
@@ -45,9 +53,19 @@ public final class PhysicalCompaction {
         return revision;
     }
 
+    /** Returns whether {@link #step} has returned false. */
+    public boolean isFinished() {
+        return finished;
+    }
+
     /** Returns the number of records that the steps so far have deleted. */
     public long removedRecords() {
         return removedRecords;
+    }
+
+    /** Returns the number of records that the steps so far have deleted or kept. */
+    public long passedRecords() {
+        return scan == null ? 0 : scan.seen().records();
     }
 
     /** Returns the time that the steps so far have spent removing revisions from the key index, in nanoseconds. */
@@ -55,55 +73,69 @@ public final class PhysicalCompaction {
         return indexNanos;
     }
 
-    /** Scans up to {@code maxRecords} records and deletes the compacted ones. Returns false once the compaction is finished. */
+    /** Works for a few milliseconds, and deletes at most {@code maxRecords} records. Returns false once the compaction is finished. */
     public boolean step(int maxRecords) {
         if (finished) return false;
-        // Reads that start from now on cannot be below this revision.
-        if (hash == null && !store.openReads.tryStartCompaction(revision, acceptedNanos)) return true;
-        if (hash == null) hash = new KvHash(store.index, revision, previousCompact);
-        var removed = new WriteBatch();
-        var removedBytes = new long[1];
-        try (var view = store.backend.flushedView()) {
-            cursor.step(view::scan, maxRecords, Long.MAX_VALUE, (recordKey, record) -> {
-                if (isRetained(recordKey, record, Objects.requireNonNull(hash))) return true;
-                removed.delete(Bucket.KEY, recordKey);
-                removedBytes[0] += (long) recordKey.length + record.length;
-                return true;
-            });
+        if (scan == null) {
+            if (store.checkpoint.stepUpTo(revision)) return true;
+            // Reads that start from now on cannot be below this revision.
+            if (!store.openReads.tryStartCompaction(revision, acceptedNanos)) return true;
+            noKeyExists = store.index.all().count(revision) == 0;
+            scan = new ChecksumScan(store, revision, revision, revision);
         }
-        if (!removed.isEmpty()) {
-            store.backend.writeThrough(removed);
-            store.removedRecords.addAndGet(removed.mutations().size());
-            store.removedBytes.addAndGet(removedBytes[0]);
-            removedRecords += removed.mutations().size();
-            store.environment.failpoints().hit("compaction-after-batch");
+        if (!scan.isFinished()) {
+            boolean more = scan.step(this::visit, () -> batch.records() >= maxRecords);
+            writeDeletions();
+            if (more) return true;
+            // A checkpoint also counts the records that the earlier process had already deleted.
+            if (loaded != null) store.countRemoved(loaded.minus(scan.seen()));
+            markFinished();
         }
-        if (cursor.isFinished()) finish(hash.value());
-        return !finished;
+        if (compactIndex()) return true;
+        finished = true;
+        store.compactions.onFinished(
+                this, keepsHash ? new HashResult(null, scan.hash(), previousCompact, revision, revision) : null);
+        return false;
     }
 
-    private boolean isRetained(byte[] recordKey, byte[] record, KvHash hash) {
+    private boolean visit(byte[] recordKey, int valueBytes, boolean obsolete) {
         long main = RevisionKeys.main(recordKey);
-        var key = KeyValueDecoder.key(record);
-        var history = store.index.get(key);
-        boolean newest = history != null && history.isNewestAt(revision, main, RevisionKeys.sub(recordKey));
         boolean tombstone = RevisionKeys.isTombstone(recordKey);
-        hash.add(recordKey, record, newest && !tombstone);
-        if (newest && !tombstone) return true;
-        long startNanos = store.environment.clock().nanoTime();
-        store.index.compact(key, revision);
-        indexNanos += store.environment.clock().nanoTime() - startNanos;
-        // A watch that starts at the compacted revision must see its deletions.
-        return tombstone && main == revision && (history == null || !history.isLiveAt(revision));
+        // A watch that starts at the compacted revision must see its deletions. Only --bump-revision leaves an empty
+        // record.
+        boolean deleted = obsolete || (tombstone && main < revision) || valueBytes == 0;
+        if (deleted) {
+            deletions.delete(Bucket.KEY, recordKey.clone());
+            batch = batch.plusRecord((long) recordKey.length + valueBytes);
+        }
+        return main > previousCompact || (!tombstone && (!deleted || noKeyExists));
     }
 
-    private void finish(int hashValue) {
+    private void writeDeletions() {
+        if (deletions.isEmpty()) return;
+        store.backend.writeThrough(deletions);
+        store.countRemoved(batch);
+        removedRecords += batch.records();
+        deletions = new WriteBatch();
+        batch = RecordCount.NONE;
+        store.environment.failpoints().hit("compaction-after-batch");
+    }
+
+    private void markFinished() {
         store.environment.failpoints().hit("compaction-before-finish");
         var marker = new WriteBatch();
         marker.put(Bucket.META, CompactionQueue.FINISHED, RevisionKeys.start(revision));
         store.backend.writeThrough(marker);
-        finished = true;
-        store.compactions.onFinished(
-                this, resumed ? null : new HashResult(null, hashValue, previousCompact, revision, revision));
+        store.finishedCompaction = revision;
+    }
+
+    /** Returns false once the index has nothing left to remove. */
+    private boolean compactIndex() {
+        var clock = store.environment.clock();
+        long start = clock.nanoTime();
+        boolean more = true;
+        while (more && clock.nanoTime() - start < ChecksumScan.STEP_NANOS) more = store.index.compactNextLeaf(revision);
+        indexNanos += clock.nanoTime() - start;
+        return more;
     }
 }

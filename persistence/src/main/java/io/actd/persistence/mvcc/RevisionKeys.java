@@ -11,7 +11,7 @@ import java.nio.ByteOrder;
 final class RevisionKeys {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final int SUB_OFFSET = 9;
-    private static final int PUT_LENGTH = 17;
+    static final int PUT_LENGTH = 17;
 
     private RevisionKeys() {}
 

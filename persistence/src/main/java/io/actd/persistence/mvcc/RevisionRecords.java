@@ -96,7 +96,7 @@ public final class RevisionRecords {
             return new MvccStore.HashResult(EtcdError.COMPACTED, 0, compactedRevision, at, current);
         var hash = new KvHash(loader.index(), at, compactedRevision);
         records.forEach((key, value) -> {
-            if (RevisionKeys.main(key) <= at) hash.addIfRetained(key, value);
+            if (RevisionKeys.main(key) <= at) hash.add(key, value);
         });
         return new MvccStore.HashResult(null, hash.value(), compactedRevision, at, current);
     }

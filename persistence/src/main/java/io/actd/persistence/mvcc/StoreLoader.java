@@ -2,18 +2,32 @@ package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.ProgressReporter;
+import io.actd.persistence.environment.ProgressReporter.Unit;
+import io.actd.persistence.mvcc.CheckpointFile.Segment;
+import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Rebuilds the key index from the records, which arrive in revision order (spec FM-66). */
+/** Rebuilds the key index from its {@link IndexCheckpoint}, if there is one, and from the later records in revision order (spec FM-66). */
 final class StoreLoader {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreLoader.class);
+
     private final IndexBuilder index;
     // The lease of each live key that has one.
     private final PackedKeyMap leases = new PackedKeyMap();
     final List<WriteListener> listeners;
+    private List<Segment> segments = List.of();
+    private long compactedRevision = -1;
     private long lastMain;
-    private long records;
-    private long recordBytes;
+    private RecordCount all = RecordCount.NONE;
+    private RecordCount compacted = RecordCount.NONE;
+    private RecordCount restored = RecordCount.NONE;
 
     /**
      * Creates a loader.
@@ -25,30 +39,100 @@ final class StoreLoader {
         this.index = new IndexBuilder(sortBytes);
     }
 
+    /** Loads a whole store, and logs the progress. Blocking I/O. */
+    void load(BufferedBackend backend, Environment environment) {
+        compactedRevision = decodeRevision(backend.get(Bucket.META, CompactionQueue.SCHEDULED));
+        restoreCheckpoint(backend, environment);
+        for (var listener : listeners) listener.onCompacted(compactedRevision);
+        long bytes = Math.max(0, backend.sizeBytes() - all.bytes());
+        var progress = new ProgressReporter(environment.clock(), "reading the store", Unit.BYTES, bytes, LOG::info);
+        var from = segments.isEmpty() ? new byte[0] : RevisionKeys.start(lastMain + 1);
+        try (var records = backend.scan(Bucket.KEY, from, null)) {
+            while (records.next()) {
+                add(records.key(), records.value());
+                progress.add(records.value().length);
+            }
+        }
+    }
+
+    private void restoreCheckpoint(BufferedBackend backend, Environment environment) {
+        var target = backend.checkpointTarget();
+        if (target == null) return;
+        var path = target.directory().resolve(IndexCheckpoint.NAME);
+        var disk = environment.disk();
+        if (!disk.exists(path)) return;
+        try (var file = new CheckpointFile(disk.openReadOnly(path))) {
+            var intact = file.verify();
+            if (intact.isEmpty()) throw new IOException("it is damaged");
+            if (!IndexCheckpoint.matches(intact.getLast().trailer(), backend, target, compactedRevision))
+                throw new IOException("it does not match the store");
+            for (var segment : intact) index.addRun(file.chunks(segment));
+            segments = intact;
+            restore(backend, environment);
+        } catch (IOException e) {
+            LOG.warn("cannot use the checkpoint {}: {}; rebuilding the key index from the store", path, e.getMessage());
+        }
+    }
+
+    private void restore(BufferedBackend backend, Environment environment) {
+        long finished = decodeRevision(backend.get(Bucket.META, CompactionQueue.FINISHED));
+        long changes = segments.stream()
+                .mapToLong(segment -> segment.trailer().changes())
+                .sum();
+        var progress =
+                new ProgressReporter(environment.clock(), "loading the key index", Unit.REVISIONS, changes, LOG::info);
+        index.build((key, saved) -> {
+            progress.add(saved.size());
+            var history = saved.compacted(finished);
+            if (history == null) return null;
+            for (int at = 0; at < history.size(); at++) count(history.main(at), storedBytes(key, history, at));
+            if (history.lease != 0) leases.put(key, history.lease);
+            return history;
+        });
+        // The tombstones at the compacted revision are stored, but not indexed.
+        try (var records =
+                backend.scan(Bucket.KEY, RevisionKeys.start(Math.max(0, finished)), RevisionKeys.start(finished + 1))) {
+            while (records.next()) {
+                if (RevisionKeys.isTombstone(records.key()))
+                    count(finished, (long) records.key().length + records.value().length);
+            }
+        }
+        var trailer = segments.getLast().trailer();
+        if (trailer.listenerStates().size() == listeners.size()) {
+            for (int i = 0; i < listeners.size(); i++)
+                listeners.get(i).restore(trailer.listenerStates().get(i));
+        }
+        lastMain = trailer.revision();
+        restored = all;
+        LOG.atInfo().addKeyValue("revision", lastMain).log("loaded the key index from its checkpoint");
+    }
+
+    private static long storedBytes(byte[] key, KeyHistory history, int at) {
+        return history.isTombstone(at)
+                ? RevisionKeys.PUT_LENGTH + 1L + KeyValueDecoder.tombstone(key).length
+                : (long) RevisionKeys.PUT_LENGTH + history.recordBytes(at);
+    }
+
+    private void count(long main, long bytes) {
+        all = all.plusRecord(bytes);
+        if (main <= compactedRevision) compacted = compacted.plusRecord(bytes);
+    }
+
+    /** Adds the next record. */
     void add(byte[] recordKey, byte[] record) {
         if (RevisionKeys.main(recordKey) != lastMain) listeners.forEach(WriteListener::onCommit);
         lastMain = RevisionKeys.main(recordKey);
-        records++;
-        recordBytes += recordKey.length + record.length;
-        var metadata = KeyValueDecoder.metadata(record);
+        count(lastMain, (long) recordKey.length + record.length);
+        var change = KeyChange.of(recordKey, record);
         // --bump-revision leaves a placeholder record, which has a revision but no key.
-        if (metadata.key().length == 0) return;
-        int bytes = RevisionKeys.isTombstone(recordKey) ? 0 : record.length;
-        index.add(new IndexBuilder.Change(
-                metadata.key(),
-                lastMain,
-                RevisionKeys.sub(recordKey),
-                bytes,
-                metadata.key().length + metadata.valueBytes(),
-                metadata.createRevision(),
-                metadata.version()));
-        long formerLease =
-                metadata.lease() != 0 || leases.size() > 0 ? leases.put(metadata.key(), metadata.lease()) : 0;
-        var key = UnsafeByteOperations.unsafeWrap(metadata.key());
+        if (change.key().length == 0) return;
+        index.add(change);
+        long formerLease = change.lease() != 0 || leases.size() > 0 ? leases.put(change.key(), change.lease()) : 0;
+        var key = UnsafeByteOperations.unsafeWrap(change.key());
         for (var listener : listeners) {
             // A tombstone does not say why the key was deleted. If the key had a lease, that lease has probably ended.
             if (RevisionKeys.isTombstone(recordKey)) listener.onDelete(key, lastMain, formerLease != 0);
-            else listener.onPut(key, metadata.valueBytes());
+            else listener.onPut(key, change.liveBytes() - key.size());
         }
     }
 
@@ -66,12 +150,23 @@ final class StoreLoader {
         return lastMain;
     }
 
-    long records() {
-        return records;
+    /** Returns the segments of the checkpoint that was used, or an empty list. */
+    List<Segment> segments() {
+        return segments;
     }
 
-    long recordBytes() {
-        return recordBytes;
+    RecordCount records() {
+        return all;
+    }
+
+    /** Returns the records at or below the compacted revision. */
+    RecordCount compactedRecords() {
+        return compacted;
+    }
+
+    /** Returns the records that were read from the store. */
+    RecordCount replayed() {
+        return all.minus(restored);
     }
 
     /** Decodes a compaction revision of bucket {@code meta}; returns -1 for null (spec FM-68). */

@@ -20,6 +20,17 @@ public interface WriteListener {
     /** Reports that the compacted revision has advanced. */
     void onCompacted(long revision);
 
+    /**
+     * Returns what a checkpoint of the store should remember about the changes up to this revision, in at most a few hundred kilobytes.
+     * It runs on another thread, while later changes are reported.
+     */
+    default byte[] save(long revision) {
+        return new byte[0];
+    }
+
+    /** Takes the result of {@link #save} when a store is loaded from a checkpoint. Only the later changes are then reported. */
+    default void restore(byte[] saved) {}
+
     /** Returns whether {@link #onCompacted} visits keys, so that a compaction takes long to apply. Any thread may call this. */
     default boolean scansOnCompaction() {
         return false;

@@ -86,8 +86,8 @@ public final class WriteTxn {
         var indexKey = key.toByteArray();
         int sub = nextSub++;
         int liveBytes = key.size() + value.size();
-        var history =
-                store.index.put(indexKey, main, sub, KeyValueDecoder.baseBytes(key, value, main, lease), liveBytes);
+        var history = store.index.put(
+                indexKey, main, sub, KeyValueDecoder.baseBytes(key, value, main, lease), liveBytes, lease);
         if (history.version() == 1) addedKeys++;
         var kv = KeyValue.newBuilder()
                 .setKey(key)

@@ -15,6 +15,7 @@ import io.actd.raft.LogRollbackException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
@@ -34,7 +35,7 @@ final class BlobBackendTest {
     private long lastKey;
 
     private BlobBackend open() {
-        return new BlobBackend(database, disk, STORE, new BlobBackend.Sizes(50, 2000));
+        return new BlobBackend(database, disk, STORE, new BlobBackend.Sizes(50, 2000, 0));
     }
 
     private void append(int count) {
@@ -68,10 +69,22 @@ final class BlobBackendTest {
 
     private void assertIntact() {
         assertEquals(model, read(backend.scan(Bucket.KEY, new byte[0], null)));
+        var expected = new Checksum();
+        model.forEach((key, value) -> {
+            assertArrayEquals(value.toByteArray(), backend.get(Bucket.KEY, RecordCodec.uint64(key)));
+            expected.append(RecordCodec.uint64(key));
+            expected.append(value.toByteArray());
+        });
+        var described = new Checksum();
+        var end = RecordCodec.uint64(Long.MAX_VALUE);
+        for (var block = backend.describe(new byte[0], end);
+                block != null;
+                block = backend.describe(RecordCodec.successor(block.lastKey()), end)) block.appendTo(described);
+        assertEquals(expected.value(), described.value());
     }
 
     private void assertCollectsAllGarbage() {
-        assertEquals(backend.collectBlobs(() -> {}), disk.usedBytes());
+        assertEquals(backend.collectBlobs(true, () -> {}).sizeBytes(), disk.usedBytes());
         assertTrue(disk.usedBytes()
                 <= 1.02 * model.values().stream().mapToLong(ByteString::size).sum());
         assertIntact();
@@ -90,10 +103,41 @@ final class BlobBackendTest {
     void writesAndDeletionsDuringACollection_areKept() {
         append(500);
         delete(50);
-        backend.collectBlobs(() -> {
+        backend.collectBlobs(true, () -> {
             append(2);
             delete(2);
         });
+        assertCollectsAllGarbage();
+    }
+
+    @Test
+    void routineCollection_copiesOnlyFromFilesThatAreHalfGarbage() throws IOException {
+        backend = new BlobBackend(database, disk, STORE, new BlobBackend.Sizes(50, 200_000, 0));
+        append(3000);
+        delete(20);
+        var files = disk.list(BLOBS);
+        var usage = backend.collectBlobs(false, () -> {});
+        assertEquals(files, disk.list(BLOBS));
+        assertEquals(0.2, (double) usage.garbageBytes() / usage.sizeBytes(), 0.05);
+
+        delete(70);
+        assertEquals(0, backend.collectBlobs(false, () -> {}).garbageBytes());
+        assertTrue(Collections.disjoint(files, disk.list(BLOBS)));
+        assertIntact();
+    }
+
+    @Test
+    void writesWhileThePointersAreLoaded_areAllInTheTableWhichShrinksWithDeletions() {
+        append(10_000);
+        backend = open();
+        while (backend.loadPointers()) {
+            append(100);
+            delete(2);
+        }
+        assertIntact();
+        assertTrue(backend.heapBytes() < 20L * model.size(), backend.heapBytes() + " bytes");
+        delete(95);
+        assertTrue(backend.heapBytes() < 25L * model.size(), backend.heapBytes() + " bytes");
         assertCollectsAllGarbage();
     }
 
@@ -103,7 +147,7 @@ final class BlobBackendTest {
         var before = Map.copyOf(model);
         var view = backend.view();
         delete(100);
-        backend.collectBlobs(() -> {});
+        backend.collectBlobs(true, () -> {});
         var cursor = view.scan(Bucket.KEY, new byte[0], null);
         view.close();
         assertEquals(before, read(cursor));
@@ -121,7 +165,7 @@ final class BlobBackendTest {
                 while (true) {
                     append(20);
                     delete(40);
-                    backend.collectBlobs(() -> {});
+                    backend.collectBlobs(true, () -> {});
                 }
             });
             disk.onEveryOperation((operation, path) -> {});
@@ -154,7 +198,7 @@ final class BlobBackendTest {
         delete(95);
         long full = disk.usedBytes();
         disk.limitTo(full);
-        assertTrue(backend.collectBlobs(() -> {}) < full / 2);
+        assertTrue(backend.collectBlobs(true, () -> {}).sizeBytes() < full / 2);
         assertIntact();
     }
 
@@ -169,14 +213,13 @@ final class BlobBackendTest {
     }
 
     @Test
-    void writeFailsDuringACollection_noFileIsDeleted() throws IOException {
+    void writeFailsBeforeACollection_noFileIsDeleted() throws IOException {
         append(100);
         delete(100);
         var files = disk.list(BLOBS);
         disk.limitTo(disk.usedBytes());
-        assertThrows(
-                UncheckedIOException.class,
-                () -> backend.collectBlobs(() -> assertThrows(UncheckedIOException.class, () -> append(20))));
+        assertThrows(UncheckedIOException.class, () -> append(20));
+        assertThrows(UncheckedIOException.class, () -> backend.collectBlobs(true, () -> {}));
         assertTrue(disk.list(BLOBS).containsAll(files));
     }
 }

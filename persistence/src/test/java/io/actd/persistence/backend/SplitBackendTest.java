@@ -169,7 +169,7 @@ final class SplitBackendTest {
             end.delete(Bucket.LEASE, new byte[] {-1, 1});
             backend.writeThrough(end);
             MvccStore.load(backend, TestEnvironment.withCache(environment, 1000), (key, id) -> {})
-                    .defragment(nanos -> {});
+                    .defragment(true, nanos -> {});
             assertTrue(backend.sizeBytes() < 1 << 20, backend.sizeBytes() + " bytes");
         }
     }
@@ -183,7 +183,7 @@ final class SplitBackendTest {
                 backend.writeThrough(record);
                 assertTrue(backend.sizeBytes() < ETCD_EMPTY_BYTES, backend.sizeBytes() + " bytes");
                 MvccStore.load(backend, TestEnvironment.withCache(environment, 1000), (key, id) -> {})
-                        .defragment(nanos -> {});
+                        .defragment(true, nanos -> {});
                 assertTrue(backend.sizeBytes() < ETCD_EMPTY_BYTES, backend.sizeBytes() + " bytes");
             }
         }
@@ -232,7 +232,7 @@ final class SplitBackendTest {
         try (var backend = new BufferedBackend(open(), failpoints)) {
             var store = MvccStore.load(backend, TestEnvironment.withCache(environment, 1000), (key, id) -> {});
             assertTrue(store.reclaimableBytes() >= 100_000);
-            store.defragment(nanos -> {});
+            store.defragment(true, nanos -> {});
             assertEquals(0, store.reclaimableBytes());
             assertTrue(store.sizeBytes() < ETCD_EMPTY_BYTES);
         }

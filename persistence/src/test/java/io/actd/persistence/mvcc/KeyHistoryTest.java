@@ -10,15 +10,15 @@ import org.junit.jupiter.api.Test;
 /** The worked example of {@link KeyHistory}. */
 final class KeyHistoryTest {
     private final KeyHistory history =
-            KeyHistory.created(2, 0, 0, 0).put(5, 0, 0, 0).deleted(7, 0).put(9, 3, 0, 0);
+            KeyHistory.created(2, 0, 0, 0, 0).put(5, 0, 0, 0, 0).deleted(7, 0).put(9, 3, 0, 0, 0);
 
     @Test
     void recreatedKey_restartsCreateRevisionAndVersion() {
         assertEquals("2.0 5.0 7.0t 9.3", text(history));
         assertEquals(9, history.createRevision());
         assertEquals(1, history.version());
-        assertEquals(2, KeyHistory.created(2, 0, 0, 0).put(5, 0, 0, 0).createRevision());
-        assertEquals(2, KeyHistory.created(2, 0, 0, 0).put(5, 0, 0, 0).version());
+        assertEquals(2, KeyHistory.created(2, 0, 0, 0, 0).put(5, 0, 0, 0, 0).createRevision());
+        assertEquals(2, KeyHistory.created(2, 0, 0, 0, 0).put(5, 0, 0, 0, 0).version());
     }
 
     @Test
@@ -37,13 +37,13 @@ final class KeyHistoryTest {
         assertEquals("9.3", text(history.compacted(7)));
         assertEquals("9.3", text(history.compacted(8)));
         assertEquals("9.3", text(history.compacted(100)));
-        assertNull(KeyHistory.created(2, 0, 10, 0).deleted(3, 0).compacted(3));
+        assertNull(KeyHistory.created(2, 0, 10, 0, 0).deleted(3, 0).compacted(3));
     }
 
     @Test
     void olderHistory_doesNotSeeLaterChanges() {
-        var before = history.put(11, 0, 0, 0);
-        var after = before.put(12, 0, 0, 0);
+        var before = history.put(11, 0, 0, 0, 0);
+        var after = before.put(12, 0, 0, 0, 0);
         assertEquals("2.0 5.0 7.0t 9.3 11.0", text(before));
         assertEquals("2.0 5.0 7.0t 9.3 11.0 12.0", text(after));
     }

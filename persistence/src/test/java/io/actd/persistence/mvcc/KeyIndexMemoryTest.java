@@ -43,6 +43,7 @@ final class KeyIndexMemoryTest {
                     i + 2,
                     0,
                     0,
+                    0,
                     0);
         }
         return index;

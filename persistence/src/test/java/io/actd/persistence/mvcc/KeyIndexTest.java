@@ -51,7 +51,7 @@ class KeyIndexTest {
                 index.delete(bytes(victim), revision, 0);
                 now.remove(victim);
             } else {
-                index.put(bytes(key), revision, 0, 10, 0);
+                index.put(bytes(key), revision, 0, 10, 0, 0);
                 now.putIfAbsent(key, revision);
             }
             model.put(revision, new TreeMap<>(now));
@@ -62,9 +62,7 @@ class KeyIndexTest {
     }
 
     private void compact(long revision) {
-        var keys = new ArrayList<byte[]>();
-        for (var all = index.all().ascending(); all.next(); ) keys.add(all.key());
-        for (var key : keys) index.compact(key, revision);
+        while (index.compactNextLeaf(revision)) {}
     }
 
     private void compare(Random random, int names) {
@@ -109,8 +107,17 @@ class KeyIndexTest {
             var key = new byte[shared + 1 + random.nextInt(9)];
             for (int i = shared; i < key.length; i++) key[i] = (byte) (random.nextInt(3) - 1);
             if (random.nextInt(3) == 0 && puts.remove(key) != null) index.delete(key, revision, 0);
-            else puts.put(key, newest(index.put(key, revision, random.nextInt(1 << 20), random.nextInt(1 << 28), 0)));
-            if (!puts.containsKey(key) || random.nextBoolean()) index.compact(key, revision + 1);
+            else
+                puts.put(
+                        key,
+                        newest(index.put(
+                                key,
+                                revision,
+                                random.nextInt(1 << 20),
+                                random.nextInt(1 << 28),
+                                0,
+                                random.nextBoolean() ? 0 : random.nextLong())));
+            if (!puts.containsKey(key) || random.nextBoolean()) compact(revision + 1);
         }
         var all = index.all().ascending();
         puts.forEach((key, numbers) -> {
@@ -135,21 +142,22 @@ class KeyIndexTest {
                             : "k" + random.nextInt(names));
             var existing = index.get(key);
             if (existing != null && existing.isLive() && random.nextBoolean()) index.delete(key, revision, 3);
-            else index.put(key, revision, 3, random.nextInt(1000), 0);
+            else index.put(key, revision, 3, random.nextInt(1000), 0, 0);
             var now = index.get(key);
-            builder.add(new IndexBuilder.Change(
+            builder.add(new KeyChange(
                     key,
                     revision,
                     3,
                     now.recordBytes(now.size() - 1),
                     now.liveBytes(),
                     now.createRevision(),
-                    now.version()));
+                    now.version(),
+                    0));
         }
         var loaded = builder.build();
         for (int i = 0; i < 2000; i++) {
             for (var either : List.of(index, loaded))
-                either.put(bytes((i % 2 == 0 ? "a" : "k") + i * 97), end, i, 10, 0);
+                either.put(bytes((i % 2 == 0 ? "a" : "k") + i * 97), end, i, 10, 0, 0);
         }
         for (var all = index.all().ascending(); all.next(); ) {
             assertEquals(newest(all.history()), newest(loaded.get(all.key())));
@@ -169,19 +177,20 @@ class KeyIndexTest {
                 history.sub(at),
                 history.recordBytes(at),
                 history.createRevision(),
-                history.version());
+                history.version(),
+                history.lease);
     }
 
     @Test
     void cursorDuringPutsAndDeletes_visitsEveryKeyOfItsRevisionOnce() {
-        for (int i = 0; i < 1_000; i++) index.put(bytes("k" + i), i + 2, 0, 10, 0);
+        for (int i = 0; i < 1_000; i++) index.put(bytes("k" + i), i + 2, 0, 10, 0, 0);
         var visited = new TreeMap<String, Integer>();
         int sub = 0;
         for (var keys = index.all().ascending(); keys.next(); ) {
             if (!keys.history().isLiveAt(1_500)) continue;
             visited.merge(new String(keys.key(), StandardCharsets.US_ASCII), 1, Integer::sum);
             index.delete(keys.key(), 2_000, sub++);
-            index.put(bytes("k" + sub * 7 % 1_000 + "-" + sub), 2_000, sub++, 10, 0);
+            index.put(bytes("k" + sub * 7 % 1_000 + "-" + sub), 2_000, sub++, 10, 0, 0);
         }
         assertEquals(Collections.nCopies(1_000, 1), List.copyOf(visited.values()));
     }
@@ -189,7 +198,7 @@ class KeyIndexTest {
     @Test
     void deletingEveryKey_needsNoMoreMemoryAndCompactionFreesAll() {
         long empty = index.heapBytes();
-        for (int i = 0; i < 50_000; i++) index.put(bytes("k" + i), i + 2, 0, 10, 0);
+        for (int i = 0; i < 50_000; i++) index.put(bytes("k" + i), i + 2, 0, 10, 0, 0);
         long full = index.heapBytes();
         for (int i = 0; i < 50_000; i++) {
             index.delete(bytes("k" + i), 60_000, i);
@@ -203,7 +212,7 @@ class KeyIndexTest {
     void longHistoryAfterCompactions_keepsEveryUncompactedRevision() {
         long compacted = 2;
         for (long revision = 2; revision < 14_000; revision++) {
-            index.put(bytes("k"), revision, (int) revision % 7, 10, 0);
+            index.put(bytes("k"), revision, (int) revision % 7, 10, 0, 0);
             if (revision % 1_500 != 0) continue;
             compacted += revision == 9_000 ? 5_400 : 700;
             compact(compacted);

@@ -2,10 +2,12 @@ package io.actd.persistence.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.BlobBackend;
+import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
@@ -21,7 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,11 +38,25 @@ final class MvccStoreModelTest {
     void randomHistoriesInMemory_matchTheModel() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             var delegate = new MemoryBackend();
-            run(ONE_SEED == null ? seed : ONE_SEED, delegate, same -> {
-                delegate.crash();
-                return same;
-            });
+            run(
+                    ONE_SEED == null ? seed : ONE_SEED,
+                    new RecoverableStore(delegate, same -> {
+                        delegate.crash();
+                        return same;
+                    }),
+                    store -> {});
         }
+    }
+
+    @Test
+    void randomHistoriesWithBlobFilesAndCheckpoints_matchTheModel() {
+        int restored = 0;
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            long used = ONE_SEED == null ? seed : ONE_SEED;
+            var files = new StoreFiles(new Random(used), new BlobBackend.Sizes(30, 500, 1500));
+            restored += run(used, files.open(), files::saveCheckpoint).startsFromCheckpoint;
+        }
+        assertTrue(restored > SEEDS, restored + " starts from a checkpoint");
     }
 
     @Test
@@ -48,18 +64,22 @@ final class MvccStoreModelTest {
         var real = new Environment(Clock.system(), new SystemDisk(), new Random(1), new Failpoints());
         for (long seed = 1; seed <= 4; seed++) {
             var path = directory.resolve("db" + seed);
-            run(seed, BackendFactory.NATIVE.open(path, real), old -> {
-                old.close();
-                return BackendFactory.NATIVE.open(path, real);
-            });
+            run(
+                    seed,
+                    new RecoverableStore(real, BackendFactory.NATIVE.open(path, real), old -> {
+                        old.close();
+                        return BackendFactory.NATIVE.open(path, real);
+                    }),
+                    store -> {});
         }
     }
 
-    private static void run(long seed, Backend delegate, UnaryOperator<Backend> reopen) {
-        var scenario = new Scenario(new Random(seed), new RecoverableStore(delegate, reopen));
+    private static Scenario run(long seed, RecoverableStore member, Consumer<MvccStore> saveCheckpoint) {
+        var scenario = new Scenario(new Random(seed), member, saveCheckpoint);
         try {
             for (int i = 0; i < STEPS; i++) scenario.step();
             scenario.end();
+            return scenario;
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError("replay with -Dactd.store.seed=" + seed, e);
         }
@@ -73,13 +93,17 @@ final class MvccStoreModelTest {
         private final Map<Long, List<Long>> expectedHashes = new HashMap<>();
         private final Map<Long, List<Long>> keptHashes = new HashMap<>();
 
-        Scenario(Random random, RecoverableStore member) {
+        private final Consumer<MvccStore> saveCheckpoint;
+        int startsFromCheckpoint;
+
+        Scenario(Random random, RecoverableStore member, Consumer<MvccStore> saveCheckpoint) {
+            this.saveCheckpoint = saveCheckpoint;
             this.random = random;
             this.member = member;
         }
 
         void step() {
-            switch (random.nextInt(20)) {
+            switch (random.nextInt(23)) {
                 case 0 -> member.beginFlush();
                 case 1, 2 -> member.endFlush();
                 case 3 -> compact();
@@ -88,6 +112,8 @@ final class MvccStoreModelTest {
                 case 8, 9, 10 -> read();
                 case 11 -> history();
                 case 12 -> hash();
+                case 13, 14 -> saveCheckpoint.accept(member.store);
+                case 15 -> member.backend.collectBlobs(random.nextBoolean(), () -> {});
                 default -> write();
             }
         }
@@ -96,6 +122,14 @@ final class MvccStoreModelTest {
             member.compactAll();
             read();
             assertEquals(model.hash(model.revision), member.store.hashKv(0).hash());
+            var stored = new ArrayList<Integer>();
+            member.backend.forEach(Bucket.KEY, (key, value) -> stored.add(key.length + value.length));
+            assertEquals(stored.size(), member.store.recordCount());
+            assertEquals(stored.stream().mapToLong(bytes -> bytes).sum(), member.store.sizeInUseBytes());
+            member.crash();
+            var leases = model.leases();
+            leases.values().removeIf(lease -> lease == 0);
+            assertEquals(leases, member.leasedKeys);
             member.close();
         }
 
@@ -129,12 +163,20 @@ final class MvccStoreModelTest {
 
         private void compactSome() {
             if (random.nextInt(4) == 0) member.flush();
-            var finished = member.compactSome(1 + random.nextInt(8));
-            if (finished != null) keptHashes.put(finished.revision(), expectedHashes.get(finished.revision()));
+            for (int steps = random.nextInt(8); steps >= 0; steps--) {
+                var finished = member.compactSome(1 + random.nextInt(8));
+                if (finished == null) continue;
+                var expected = expectedHashes.get(finished.revision());
+                keptHashes.put(finished.revision(), expected);
+                var kept = member.store.compactionHash(finished.revision());
+                if (expected != null)
+                    assertEquals(expected.getFirst(), kept.orElseThrow().hash());
+            }
         }
 
         private void crash() {
             member.crash();
+            if (member.store.isLoadedFromCheckpoint()) startsFromCheckpoint++;
             // Whether a compaction is resumed or applied again decides if its hash is kept.
             expectedHashes.clear();
             keptHashes.clear();

@@ -72,16 +72,13 @@ final class MvccStoreTest {
         long at = member.store.revision();
         int whole = member.store.hashKv(at).hash();
         var run = member.store.incrementalHash(at, -1);
-        int steps = 0;
-        while (run.step(100)) {
-            put("foo" + steps++ % 7, "later");
-            assertTrue(run.value().isEmpty());
-        }
-        assertTrue(steps > 5);
+        for (int i = 0; i < 10; i++) put("foo" + i % 7, "later");
+        assertTrue(run.value().isEmpty());
+        while (run.step()) {}
         assertEquals(OptionalInt.of(whole), run.value());
         compact(at);
         assertTrue(run.value().isEmpty());
-        assertFalse(member.store.incrementalHash(at, -1).step(100));
+        assertFalse(member.store.incrementalHash(at, -1).step());
     }
 
     @Test

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +24,8 @@ final class RecoverableStore {
 
     private static final byte[] INDEX = "consistent_index".getBytes(StandardCharsets.US_ASCII);
 
-    final Failpoints failpoints = new Failpoints();
+    final Failpoints failpoints;
+    private final Environment environment;
     final List<Command> log = new ArrayList<>();
     private final UnaryOperator<Backend> reopen;
     private Backend delegate;
@@ -34,6 +36,12 @@ final class RecoverableStore {
 
     /** {@code reopen} turns a backend in use into one that has lost its unsynced writes. */
     RecoverableStore(Backend delegate, UnaryOperator<Backend> reopen) {
+        this(TestEnvironment.of(new Failpoints()), delegate, reopen);
+    }
+
+    RecoverableStore(Environment environment, Backend delegate, UnaryOperator<Backend> reopen) {
+        this.environment = environment;
+        this.failpoints = environment.failpoints();
         this.delegate = delegate;
         this.reopen = reopen;
         this.backend = new BufferedBackend(delegate, failpoints);
@@ -42,8 +50,7 @@ final class RecoverableStore {
 
     private MvccStore load() {
         var keyValues = new HashMap<ByteString, Long>();
-        var loaded = MvccStore.load(
-                backend, TestEnvironment.withCache(TestEnvironment.of(failpoints), 20_000), keyValues::put);
+        var loaded = MvccStore.load(backend, TestEnvironment.withCache(environment, 20_000), keyValues::put);
         leasedKeys = keyValues;
         return loaded;
     }

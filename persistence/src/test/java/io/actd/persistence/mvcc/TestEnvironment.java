@@ -1,13 +1,12 @@
 package io.actd.persistence.mvcc;
 
 import io.actd.persistence.environment.Clock;
-import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
-import java.lang.reflect.Proxy;
+import io.actd.persistence.environment.SystemDisk;
 import java.util.Random;
 
-/** An environment whose disk fails on any use, because the store must access files only through its backend. */
+/** Environments for tests of the store. */
 public final class TestEnvironment {
     private TestEnvironment() {}
 
@@ -16,11 +15,7 @@ public final class TestEnvironment {
     }
 
     static Environment of(Failpoints failpoints, Clock clock) {
-        var noDisk = (Disk) Proxy.newProxyInstance(
-                TestEnvironment.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
-                    throw new AssertionError("the store used the disk: " + method);
-                });
-        return new Environment(clock, noDisk, new Random(1), failpoints);
+        return new Environment(clock, new SystemDisk(), new Random(1), failpoints);
     }
 
     /** Returns a copy whose stores cache this many bytes of records. */

@@ -87,7 +87,8 @@ public interface StoreScan extends Procedure {
             long before = store.dbSizeBytes();
             call.processor()
                     .metrics()
-                    .timeDefragmentation(() -> store.defragment(call.state().clock()::pause));
+                    .timeDefragmentation(
+                            () -> store.defragment(true, call.state().clock()::pause));
             log.atInfo()
                     .addKeyValue("current-db-size-bytes-diff", store.dbSizeBytes() - before)
                     .log("finished defragmenting");

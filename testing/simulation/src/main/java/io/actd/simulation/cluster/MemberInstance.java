@@ -50,7 +50,7 @@ final class MemberInstance {
     private static final long WAL_SEGMENT_BYTES = 32 << 10;
 
     /** Small, so that the workload's records fill several files. */
-    private static final BlobBackend.Sizes BLOBS = new BlobBackend.Sizes(24, 2048);
+    private static final BlobBackend.Sizes BLOBS = new BlobBackend.Sizes(24, 2048, 8192);
 
     /** Roughly what a typical entry counts against the memory budget. */
     private static final long ENTRY_BYTES = 150;

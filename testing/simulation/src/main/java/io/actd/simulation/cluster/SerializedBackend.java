@@ -2,6 +2,7 @@ package io.actd.simulation.cluster;
 
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.RecordBlock;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.protocol.lock.Lock;
 import io.actd.simulation.scheduler.VirtualProcess;
@@ -36,6 +37,26 @@ final class SerializedBackend implements Backend {
     }
 
     @Override
+    public @Nullable RecordBlock describe(byte[] from, byte[] to) {
+        return store.describe(from, to);
+    }
+
+    @Override
+    public boolean loadPointers() {
+        return store.loadPointers();
+    }
+
+    @Override
+    public long heapBytes() {
+        return store.heapBytes();
+    }
+
+    @Override
+    public @Nullable CheckpointTarget checkpointTarget() {
+        return store.checkpointTarget();
+    }
+
+    @Override
     public long sizeBytes() {
         return store.sizeBytes();
     }
@@ -62,9 +83,9 @@ final class SerializedBackend implements Backend {
     }
 
     @Override
-    public long collectBlobs(Runnable afterStep) {
+    public BlobUsage collectBlobs(boolean thorough, Runnable afterStep) {
         try (var held = lock.acquire()) {
-            return store.collectBlobs(afterStep);
+            return store.collectBlobs(thorough, afterStep);
         }
     }
 

@@ -49,6 +49,8 @@ public final class Nemesis {
             "backend-after-revisions",
             "backend-after-flush",
             "compaction-after-batch",
+            "checkpoint-after-chunks",
+            "checkpoint-after-rename-before-dirsync",
             "compaction-before-finish",
             "copy-after-batch",
             "copy-before-complete",

@@ -1,0 +1,277 @@
+package io.actd.persistence.mvcc;
+
+import com.google.common.collect.AbstractIterator;
+import io.actd.persistence.backend.Backend.CheckpointTarget;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.Checksum;
+import io.actd.persistence.environment.Disk;
+import io.actd.persistence.mvcc.CheckpointFile.Segment;
+import io.actd.persistence.mvcc.CheckpointFile.Trailer;
+import io.actd.persistence.mvcc.KeyChange.RunWriter;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves the key index in the background, so that a start reads only the records that were written since (ADR 23).
+ *
+ * <p>A checkpoint is the index as of a flushed revision. Usually it appends the keys that have changed since the last one to the
+ * {@link CheckpointFile}. Once those parts outweigh the first, it writes the whole index to a new file. Writes continue meanwhile.
+ *
+ * <p>The file is only a cache. If it is missing, damaged or does not {@link #matches match} the store, a start reads all records instead.
+ * A failure to write it is therefore only logged. Blocking I/O; one thread at a time, which must also run the compactions.
+ */
+public final class IndexCheckpoint {
+    private static final Logger LOG = LoggerFactory.getLogger(IndexCheckpoint.class);
+
+    static final String NAME = "index";
+    private static final String NEW_NAME = "index.tmp";
+    /** A start holds one chunk of each segment while it merges them. */
+    private static final int MAX_SEGMENTS = 256;
+    /** A store of less than this many checkpoint intervals loads quickly without a checkpoint. */
+    private static final int MIN_INTERVALS = 2;
+    /** Replaying a record takes about as long as reading this many more bytes. */
+    private static final int RECORD_COST_BYTES = 256;
+
+    // A step visits or writes this many keys, or fills this many chunks. Either takes a few milliseconds.
+    private static final int STEP_KEYS = 200_000;
+    private static final int STEP_CHUNKS = 128;
+
+    private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final MvccStore store;
+    private final Disk disk;
+    private final List<WriteListener> listeners;
+    /** The valid segments of the file. */
+    private List<Segment> segments;
+    /** The {@link #writtenCost} that the checkpoint covers. */
+    private long savedCost;
+
+    private long earliestNanos;
+    private @Nullable Save saving;
+
+    IndexCheckpoint(MvccStore store, StoreLoader loaded) {
+        this.store = store;
+        this.disk = store.environment.disk();
+        this.listeners = loaded.listeners;
+        this.segments = loaded.segments();
+        this.savedCost = writtenCost() - cost(loaded.replayed());
+        this.earliestNanos = store.environment.clock().nanoTime();
+    }
+
+    /**
+     * Returns whether a start can continue from a checkpoint. The store must contain its last record, and no compaction may have deleted
+     * a later one.
+     */
+    static boolean matches(Trailer trailer, BufferedBackend backend, CheckpointTarget target, long compactedRevision) {
+        return trailer.revision() >= compactedRevision
+                && Arrays.compareUnsigned(trailer.lastKey(), target.lastKey()) <= 0
+                && trailer.lastChecksum() == checksumOf(backend, trailer.lastKey());
+    }
+
+    private static int checksumOf(BufferedBackend backend, byte[] recordKey) {
+        var record = backend.get(Bucket.KEY, recordKey);
+        return record == null ? 0 : Checksum.of(record);
+    }
+
+    private static long cost(RecordCount count) {
+        return count.bytes() + RECORD_COST_BYTES * count.records();
+    }
+
+    private long writtenCost() {
+        return cost(store.added());
+    }
+
+    /** Returns the revision of the checkpoint on disk, or -1 if there is none. */
+    public long revision() {
+        return segments.isEmpty() ? -1 : segments.getLast().trailer().revision();
+    }
+
+    /** Returns how long to wait until {@link #step} has work, in nanoseconds, or -1 if it has none before the next flush. */
+    public long delayNanos() {
+        if (saving != null) return 0;
+        var target = store.backend.checkpointTarget();
+        if (target == null || flushedRevision(target) <= revision()) return -1;
+        // The loader does not know all records that an interrupted compaction has left, so a checkpoint would not count
+        // them.
+        if (segments.isEmpty() && store.finishedCompaction < store.loadedCompaction) return -1;
+        boolean due = segments.isEmpty()
+                ? cost(new RecordCount(store.recordCount(), store.sizeInUseBytes()))
+                        >= MIN_INTERVALS * target.intervalBytes()
+                : writtenCost() - savedCost >= target.intervalBytes();
+        return due ? Math.max(0, earliestNanos - store.environment.clock().nanoTime()) : -1;
+    }
+
+    private long flushedRevision(CheckpointTarget target) {
+        long newest = target.lastKey().length == 0 ? -1 : RevisionKeys.main(target.lastKey());
+        return Math.max(newest, store.finishedCompaction);
+    }
+
+    /** Writes a checkpoint for a few milliseconds, if one is due. */
+    public void step() {
+        if (delayNanos() == 0) work(-1);
+    }
+
+    /**
+     * Like {@link #step}, but works on any checkpoint that would otherwise be older than this flushed revision. Returns false once there is
+     * none.
+     */
+    boolean stepUpTo(long revision) {
+        if (isBelow(revision)) work(revision);
+        return isBelow(revision);
+    }
+
+    private boolean isBelow(long revision) {
+        return (saving != null && saving.revision < revision) || (!segments.isEmpty() && revision() < revision);
+    }
+
+    private void work(long minRevision) {
+        var target = Objects.requireNonNull(store.backend.checkpointTarget());
+        var clock = store.environment.clock();
+        var save = saving != null ? saving : new Save(target, Math.max(minRevision, flushedRevision(target)));
+        saving = null;
+        try {
+            if (save.step()) saving = save;
+            else earliestNanos = clock.nanoTime() + MIN_PAUSE_NANOS;
+        } catch (IOException e) {
+            LOG.warn("failed to save a checkpoint of the key index in {}: {}", target.directory(), e.toString());
+            segments = List.of();
+            earliestNanos = clock.nanoTime() + RETRY_NANOS;
+            try {
+                disk.delete(target.directory()); // the disk may be full
+            } catch (IOException alsoFailed) {
+                LOG.warn("failed to delete {}: {}", target.directory(), alsoFailed.toString());
+            }
+        }
+    }
+
+    /** Returns whether the whole index should be written again, because the file has grown or the index has shrunk. */
+    private boolean needsRewrite() {
+        if (segments.isEmpty() || segments.size() >= MAX_SEGMENTS) return true;
+        long first = segments.getFirst().trailer().changes();
+        long all = segments.stream()
+                .mapToLong(segment -> segment.trailer().changes())
+                .sum();
+        return all - first > first / 2 || first > 2 * store.recordCount();
+    }
+
+    /** Writes one segment. It keeps no file open between its steps, so it can simply be dropped. */
+    private final class Save {
+        private final long revision;
+        private final CheckpointTarget target;
+        private final long cost = writtenCost();
+        /** The segments that this one follows. */
+        private final List<Segment> earlier = needsRewrite() ? List.of() : segments;
+
+        private final long afterRevision = earlier.isEmpty() ? -1 : revision();
+        private final long start = earlier.isEmpty() ? 0 : earlier.getLast().end();
+        private final KeySlice.Cursor keys = store.index.all().ascending(node -> node.lastChange > afterRevision);
+        private final List<ByteBuffer> chunks = new ArrayList<>();
+        private final RunWriter run = new RunWriter(chunks::add);
+        /** The changes of the current key that are not written yet. */
+        private Iterator<KeyChange> pending = Collections.emptyIterator();
+
+        private long offset = start;
+        private long changes;
+
+        Save(CheckpointTarget target, long revision) {
+            this.target = target;
+            this.revision = revision;
+        }
+
+        /** Returns false once the segment is complete and durable. */
+        boolean step() throws IOException {
+            boolean more = encodeSome();
+            var path = target.directory().resolve(earlier.isEmpty() ? NEW_NAME : NAME);
+            if (!disk.exists(target.directory())) disk.createDirectories(target.directory());
+            Segment segment;
+            try (var file = new CheckpointFile(disk.open(path))) {
+                file.truncate(offset);
+                for (var chunk : chunks) offset = file.writeChunk(offset, chunk);
+                chunks.clear();
+                store.environment.failpoints().hit("checkpoint-after-chunks");
+                if (more) {
+                    file.sync(); // syncing everything at the end would stall the disk for the WAL
+                    return true;
+                }
+                var states = listeners.stream()
+                        .map(listener -> listener.save(revision))
+                        .toList();
+                var trailer = new Trailer(
+                        revision, changes, target.lastKey(), checksumOf(store.backend, target.lastKey()), states);
+                segment = new Segment(start, offset, file.writeTrailer(offset, trailer), trailer);
+                file.sync();
+            }
+            if (earlier.isEmpty()) {
+                disk.rename(path, target.directory().resolve(NAME));
+                store.environment.failpoints().hit("checkpoint-after-rename-before-dirsync");
+                disk.syncDirectory(target.directory());
+            }
+            segments = Stream.concat(earlier.stream(), Stream.of(segment)).toList();
+            savedCost = cost;
+            return false;
+        }
+
+        /** Returns false if no change is left. */
+        private boolean encodeSome() {
+            for (int work = 0; work < STEP_KEYS && chunks.size() < STEP_CHUNKS; work++) {
+                if (pending.hasNext()) {
+                    run.write(pending.next());
+                    changes++;
+                } else if (keys.next()) {
+                    var history = keys.history();
+                    if (history.lastChange() > afterRevision) pending = changesOf(keys.key(), history);
+                } else {
+                    run.flush();
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        private Iterator<KeyChange> changesOf(byte[] key, KeyHistory history) {
+            int newest = history.find(revision);
+            return new AbstractIterator<>() {
+                private int at = history.find(afterRevision) + 1;
+
+                @Override
+                protected @Nullable KeyChange computeNext() {
+                    return at > newest ? endOfData() : change(key, history, at++, newest);
+                }
+            };
+        }
+
+        private KeyChange change(byte[] key, KeyHistory history, int at, int newest) {
+            long main = history.main(at);
+            int sub = history.sub(at);
+            if (at < newest || history.isTombstone(at))
+                return new KeyChange(key, main, sub, history.recordBytes(at), 0, 0, 0, 0);
+            if (at == history.size() - 1)
+                return new KeyChange(
+                        key,
+                        main,
+                        sub,
+                        history.recordBytes(at),
+                        history.liveBytes,
+                        history.createRevision,
+                        history.version,
+                        history.lease);
+            // The key has changed since the checkpoint's revision, so only the record still has its version and its
+            // lease.
+            var recordKey = RevisionKeys.put(main, sub);
+            return KeyChange.of(recordKey, Objects.requireNonNull(store.backend.get(Bucket.KEY, recordKey)));
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.actd.persistence.mvcc;
+
+import static io.actd.persistence.backend.Varints.putVarint;
+import static io.actd.persistence.backend.Varints.readVarint;
+
+import io.actd.persistence.backend.Varints;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the index needs to know about a stored revision of a key. The last four components matter only for the key's newest change.
+ *
+ * @param recordBytes 0 for a deletion
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record KeyChange(
+        byte[] key, long main, int sub, int recordBytes, int liveBytes, long createRevision, long version, long lease) {
+    private static final byte[] NO_KEY = {};
+
+    /** Decodes a record of bucket {@code key}. */
+    static KeyChange of(byte[] recordKey, byte[] record) {
+        var metadata = KeyValueDecoder.metadata(record);
+        return new KeyChange(
+                metadata.key(),
+                RevisionKeys.main(recordKey),
+                RevisionKeys.sub(recordKey),
+                RevisionKeys.isTombstone(recordKey) ? 0 : record.length,
+                metadata.key().length + metadata.valueBytes(),
+                metadata.createRevision(),
+                metadata.version(),
+                metadata.lease());
+    }
+
+    /** Returns a history with this change. It is null for a deletion whose put is compacted. */
+    @Nullable
+    KeyHistory applyTo(@Nullable KeyHistory existing) {
+        if (recordBytes == 0) return existing == null ? null : existing.deleted(main, sub);
+        return existing == null
+                ? KeyHistory.loaded(main, sub, recordBytes, liveBytes, createRevision, version, lease)
+                : existing.putLoaded(main, sub, recordBytes, liveBytes, createRevision, version, lease);
+    }
+
+    /** Orders changes by key, and those of one key by revision. */
+    int compare(KeyChange other) {
+        int byKey = Arrays.compareUnsigned(key, other.key);
+        if (byKey != 0) return byKey;
+        return main != other.main ? Long.compare(main, other.main) : Integer.compare(sub, other.sub);
+    }
+
+    /** Packs a sorted run of changes into chunks. Each key is stored as its difference from the previous one. */
+    static final class RunWriter {
+        private static final int CHUNK_BYTES = 16 << 10;
+        private static final int MAX_VARINTS_BYTES = 9 * Varints.MAX_BYTES;
+
+        private final Consumer<ByteBuffer> chunks;
+        private ByteBuffer out = ByteBuffer.allocate(0);
+        private byte[] previousKey = NO_KEY;
+
+        RunWriter(Consumer<ByteBuffer> chunks) {
+            this.chunks = chunks;
+        }
+
+        void write(KeyChange change) {
+            int shared = PackedKeyMap.sharedBytes(previousKey, change.key);
+            int own = change.key.length - shared;
+            if (out.remaining() < MAX_VARINTS_BYTES + own) {
+                flush();
+                out = ByteBuffer.allocate(CHUNK_BYTES + own);
+            }
+            putVarint(out, shared);
+            putVarint(out, own);
+            out.put(change.key, shared, own);
+            putVarint(out, change.main);
+            putVarint(out, change.sub);
+            putVarint(out, change.recordBytes);
+            putVarint(out, change.liveBytes);
+            putVarint(out, change.createRevision);
+            putVarint(out, change.version);
+            putVarint(out, change.lease);
+            previousKey = change.key;
+        }
+
+        /** Passes on the last chunk. */
+        void flush() {
+            if (out.position() > 0) chunks.accept(out.flip());
+            out = ByteBuffer.allocate(0);
+        }
+    }
+
+    /** Reads what a {@link RunWriter} has written, and holds one chunk at a time. */
+    static final class RunReader {
+        private final Iterator<ByteBuffer> chunks;
+        private ByteBuffer in = ByteBuffer.allocate(0);
+        /** The change that was last read. */
+        KeyChange current = new KeyChange(NO_KEY, 0, 0, 0, 0, 0, 0, 0);
+
+        RunReader(Iterator<ByteBuffer> chunks) {
+            this.chunks = chunks;
+        }
+
+        boolean next() {
+            if (!in.hasRemaining()) {
+                if (!chunks.hasNext()) return false;
+                in = chunks.next();
+            }
+            int shared = (int) readVarint(in);
+            var key = Arrays.copyOf(current.key, shared + (int) readVarint(in));
+            in.get(key, shared, key.length - shared);
+            current = new KeyChange(
+                    key,
+                    readVarint(in),
+                    (int) readVarint(in),
+                    (int) readVarint(in),
+                    (int) readVarint(in),
+                    readVarint(in),
+                    readVarint(in),
+                    readVarint(in));
+            return true;
+        }
+    }
+}
