@@ -62,16 +62,23 @@ public final class Observers {
         }
     }
 
+    /** A listener that throws fails the call, but only after all others have seen it. */
     private synchronized void begin(RpcMethod<?> called, Call call) {
         if (begun) return;
         begun = true;
         var listeners = call.processor().listeners();
         var observers = new ArrayList<CallListener.Observer>(listeners.size());
+        RuntimeException failure = null;
         for (var listener : listeners) {
-            var observer = listener.onBegin(called, call);
-            if (observer != null) observers.add(observer);
+            try {
+                var observer = listener.onBegin(called, call);
+                if (observer != null) observers.add(observer);
+            } catch (RuntimeException e) {
+                failure = e;
+            }
         }
         all = observers;
+        if (failure != null) throw failure;
     }
 
     boolean delaysRequests() {
@@ -101,7 +108,7 @@ public final class Observers {
         for (var observer : all) observer.onWatchCount(watches);
     }
 
-    /** Never throws, because the client must get its response even if a listener has a bug. */
+    /** Never throws. If a listener has a bug, the client still gets its response, and the other listeners still see it. */
     void end(Call call, GrpcStatus status, @Nullable ResponseBody unaryResponse) {
         if (method == null) return;
         try {
@@ -111,10 +118,20 @@ public final class Observers {
             if (trace != null) trace.finish(status.code());
             // A call that fails early has not been shown to the listeners yet.
             if (unaryResponse == null) begin(method, call);
-            else onResponse(unaryResponse);
-            for (var observer : all) observer.onEnd(status);
+            else counters.recordSent(unaryResponse.sizeBytes());
         } catch (RuntimeException | StackOverflowError e) {
             log.error("failed to record the end of a call", e);
+        }
+        for (var observer : all) {
+            try {
+                try {
+                    if (unaryResponse != null) observer.onResponse(unaryResponse);
+                } finally {
+                    observer.onEnd(status);
+                }
+            } catch (RuntimeException | StackOverflowError e) {
+                log.error("a listener failed to record the end of a call", e);
+            }
         }
     }
 

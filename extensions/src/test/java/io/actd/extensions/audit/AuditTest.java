@@ -4,6 +4,8 @@ import static io.actd.grpc.TestServer.await;
 import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,6 +14,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Message;
 import io.actd.extensions.ExtensionServer;
 import io.actd.grpc.Json;
 import io.actd.grpc.TestServer;
@@ -25,6 +28,9 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
+import io.actd.requests.Call;
+import io.actd.requests.CallListener;
+import io.actd.requests.GrpcStatus;
 import io.actd.requests.RpcMethod;
 import io.actd.statemachine.operation.Operation.AuditKind;
 import io.grpc.CallOptions;
@@ -33,10 +39,15 @@ import io.grpc.stub.ClientCalls;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -74,6 +85,23 @@ class AuditTest {
     private TestServer start(Set<AuditKind> kinds, String... prefixes) throws Exception {
         var wanted = Stream.of(prefixes).map(ByteString::copyFromUtf8).toList();
         return ExtensionServer.start(dir, setup -> setup.addCallListener(new AuditLog(lines, kinds, wanted)));
+    }
+
+    private TestServer start(CallListener... listeners) throws Exception {
+        return ExtensionServer.start(dir, setup -> Stream.of(listeners).forEach(setup::addCallListener));
+    }
+
+    private AuditLog auditLog() {
+        return new AuditLog(lines, EnumSet.allOf(AuditKind.class), List.of());
+    }
+
+    private static CallListener observing(Supplier<CallListener.Observer> observer) {
+        return new CallListener() {
+            @Override
+            public Observer onBegin(RpcMethod<?> method, Call call) {
+                return observer.get();
+            }
+        };
     }
 
     private static void put(TestServer server, String key, String value) {
@@ -175,17 +203,44 @@ class AuditTest {
         }
     }
 
+    @Test
+    void earlierListenerFails_callIsStillRecorded() throws Exception {
+        var failsAtBegin = new AtomicBoolean();
+        var faulty = observing(() -> {
+            if (failsAtBegin.get()) throw new IllegalStateException("a bug at the beginning");
+            return status -> {
+                throw new IllegalStateException("a bug at the end");
+            };
+        });
+        try (var server = start(faulty, auditLog())) {
+            put(server, "a", "1");
+            assertEquals("OK", lines.next().get("code").asText());
+            failsAtBegin.set(true);
+            assertThrows(RuntimeException.class, () -> put(server, "a", "2"));
+            assertNotEquals("OK", lines.next().get("code").asText());
+        }
+    }
+
     /** Fills every field of every request: secrets never appear, and every request produces a record. */
     @Test
     void everyRpc_isRecordedWithoutSecrets() throws Exception {
-        try (var server = start(EnumSet.allOf(AuditKind.class))) {
+        var requests = new Semaphore(0);
+        var receiver = observing(() -> new CallListener.Observer() {
+            @Override
+            public @Nullable CompletionStage<?> onRequest(Message request) {
+                requests.release();
+                return null;
+            }
+
+            @Override
+            public void onEnd(GrpcStatus status) {}
+        });
+        try (var server = start(auditLog(), receiver)) {
             var methods = ApiExtensions.NONE.methods().all().stream()
                     .map(RpcMethod::descriptor)
                     .toList();
-            put(server, "first", "call"); // on a busy host, it takes longer than the deadline below
-            lines.next();
             for (var method : methods) {
-                call(server, method);
+                call(server, method, requests);
                 var line = lines.next();
                 assertTrue(line.get("rpc").asText().endsWith("/" + method.getName()), line.toString());
                 assertFalse(line.toString().contains(SECRET), line.toString());
@@ -193,7 +248,8 @@ class AuditTest {
         }
     }
 
-    private static void call(TestServer server, MethodDescriptor method) {
+    /** A stream may never end by itself, so it is cancelled as soon as the member has its request. */
+    private static void call(TestServer server, MethodDescriptor method, Semaphore requests) throws Exception {
         var type = method.isClientStreaming()
                 ? MethodType.BIDI_STREAMING
                 : method.isServerStreaming() ? MethodType.SERVER_STREAMING : MethodType.UNARY;
@@ -203,14 +259,10 @@ class AuditTest {
                 name,
                 DynamicMessage.getDefaultInstance(method.getInputType()),
                 DynamicMessage.getDefaultInstance(method.getOutputType()));
-        var options = CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.SECONDS);
-        var request = filled(method.getInputType(), 0);
-        try {
-            var responses = ClientCalls.blockingServerStreamingCall(server.channel(), described, options, request);
-            responses.next();
-        } catch (RuntimeException rejected) {
-            // a rejected call is recorded too
-        }
+        var call = server.channel().newCall(described, CallOptions.DEFAULT);
+        var responses = ClientCalls.futureUnaryCall(call, filled(method.getInputType(), 0));
+        await("the request has arrived", () -> method.isServerStreaming() ? requests.tryAcquire() : responses.isDone());
+        call.cancel("recorded", null);
     }
 
     private static DynamicMessage filled(Descriptor type, int depth) {
