@@ -38,7 +38,6 @@ public enum EtcdError {
     /** Only in actd: the response would not fit into the member's memory. */
     LEASE_LIST_TOO_LARGE(110, 8, "etcdserver: too many leases or lease keys for one response"),
     NOT_PRIMARY_LESSOR(22, 2, "not a primary lessor"),
-    TIMEOUT_WAITING_APPLIED(23, 14, "etcdserver: request timed out, waiting for the applied index took too long"),
 
     // membership
     MEMBER_EXISTS(24, 9, "etcdserver: member ID already exist"),
@@ -50,7 +49,6 @@ public enum EtcdError {
     LEARNER_NOT_READY(30, 9, "etcdserver: can only promote a learner member which is in sync with leader"),
     TOO_MANY_LEARNERS(31, 9, "etcdserver: too many learner members in cluster"),
     NOT_SUPPORTED_FOR_LEARNER(32, 9, "etcdserver: rpc not supported for learner"),
-    CLUSTER_ID_MISMATCH(33, 9, "etcdserver: cluster ID mismatch"),
 
     // auth
     ROOT_USER_MISSING(34, 9, "etcdserver: root user does not exist"),
@@ -102,7 +100,6 @@ public enum EtcdError {
     RESPONSE_DROPPED(90, 8, "etcdserver: the write was applied, but its response could not be sent"),
     DEADLINE_EXCEEDED(63, 4, "context deadline exceeded"),
     CANCELED(64, 1, "etcdserver: request canceled"),
-    WATCH_CANCELED(65, 1, "etcdserver: watch canceled"),
 
     // puts with a TTL or a sequential key, only in actd
     INVALID_TTL(135, 3, "actd: the TTL must be a positive number of seconds"),
@@ -178,7 +175,7 @@ public enum EtcdError {
         return BY_NUMBER.getOrDefault(number, NOT_CAPABLE);
     }
 
-    /** Identifies this error in peer messages: 1 or more, and never reused. */
+    /** Identifies this error in peer messages: 1 or more, and never reused. The numbers 23, 33 and 65 are retired. */
     public int number() {
         return number;
     }
