@@ -1,42 +1,22 @@
 package io.actd.requests;
 
 import com.google.protobuf.Message;
-import io.actd.actors.api.ResponseCallback;
-import io.actd.actors.member.MemberApi;
-import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
-import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
-import io.actd.protocol.RequestId;
-import io.actd.protocol.api.TxnRequest;
-import io.actd.requests.memory.ClientMemory;
-import io.actd.requests.memory.ConnectionShare;
-import io.actd.requests.scheduler.Client;
-import io.actd.requests.scheduler.Flow;
 import io.actd.requests.scheduler.LogAdmission;
-import io.actd.requests.scheduler.Requester;
-import io.actd.statemachine.auth.AuthChecks;
-import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.Consistency;
-import io.actd.statemachine.operation.Operation.Priority;
 import io.actd.statemachine.operation.Operation.Work;
-import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
 import io.actd.statemachine.operation.RequestLimits;
-import io.actd.statemachine.operation.State;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.Done;
@@ -52,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Each step ends by calling the next one, at once if it has nothing to wait for. The steps act only on what the {@link Operation}
- * declares. A step rejects the request by throwing. The steps may run on different threads, but never at the same time.
+ * declares. A step rejects the request by throwing. The steps may run on different threads, but never at the same time. What
+ * the steps and the operation know about the call is in {@link CallContext}.
  *
  * <p>An operation may start other operations, as a lock starts a transaction. Each of them is a nested call. It begins at the step
  * "validate", and shares the lifetime, the priority and the memory of the client's call.
@@ -60,13 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A deadline usually sets no timer, because queues drop late calls, the log has its own timeout (spec OP-61), and gRPC clients
  * enforce their deadlines themselves. The public methods are thread-safe.
  */
-public final class Call implements Requester {
-    /** The heap that a pending call uses in addition to the bytes of its request. */
-    public static final long CALL_BYTES = 1024;
-
-    /** The additional heap for each operation of a txn. */
-    private static final long OPERATION_BYTES = 150;
-
+public final class Call extends CallContext {
     /** The limits for a nested call, whose shape no client has chosen. */
     private static final RequestLimits NO_LIMITS = new RequestLimits(Integer.MAX_VALUE, Integer.MAX_VALUE, 0);
 
@@ -75,67 +50,32 @@ public final class Call implements Requester {
     private static final int VERSION_POLLS = 100;
     private static final Duration VERSION_POLL_INTERVAL = Duration.ofMillis(50);
 
-    /** Spec W-29. */
-    private static final int CHECKS_WITHOUT_LEADER = 3;
-
-    private final RequestProcessor processor;
-    private final Operation operation;
-    private final Operation.Policy policy;
-    private final Caller caller;
-
     /** The client's call, which is this one unless this one is nested. */
     private final Call root;
-
-    // These belong to the client's call.
-    private final Observers observers;
-    private final CallTimes times;
-    private final long startNanos;
-    private final CompletableFuture<GrpcStatus> ended;
 
     /** What the steps of this call produce for whoever has started them. */
     private final CompletableFuture<Object> result = new CompletableFuture<>();
 
+    /** The only term in which this member may append the command, as its leader; 0 for any. */
+    long term;
+
     // Each of these is set by one step and read by later ones.
     private Function<ResponseBody, ?> encoder = Function.identity();
-    private ClientMemory memory;
-    /** Accounts for the request as long as a step refers to it. */
-    private MemoryBudgets.@Nullable Reservation requestMemory;
-
-    private @Nullable Client client;
-    private @Nullable AuthChecks permissions;
     private LogAdmission.@Nullable Permit logPermit;
-    private @Nullable ResponseWriter writer;
-    private long term;
     private boolean opensStream;
     private boolean blocking;
 
     private Call(
             RequestProcessor processor, Operation operation, Caller caller, Observers observers, @Nullable Call root) {
-        this.processor = processor;
-        this.operation = operation;
-        this.policy = operation.policy();
-        this.caller = caller;
-        this.observers = observers;
+        super(processor, operation, caller, observers, root);
         this.root = root == null ? this : root;
-        this.ended = root == null ? new CompletableFuture<>() : root.ended;
-        this.times = root == null ? new CallTimes() : root.times;
-        this.startNanos = root == null ? nanoTime() - caller.origin().queuedNanos() : root.startNanos;
-        this.memory = root == null ? clientMemory() : root.memory;
     }
 
-    /**
-     * Creates a call that the member makes itself. No metric and no listener sees it.
-     *
-     * @param term the only term in which this member may append the command, as its leader; 0 for any
-     */
+    /** Creates a call that the member makes itself. No metric and no listener sees it. */
     static Call ofMember(RequestProcessor processor, Operation operation, Caller member, long term) {
         var call = new Call(processor, operation, member, Observers.NONE, null);
         call.term = term;
         return call;
-    }
-
-    private Call nested(Operation other, Caller as) {
-        return new Call(processor, other, as, observers, root);
     }
 
     // The steps, in order.
@@ -205,8 +145,7 @@ public final class Call implements Requester {
         }
         runOn(Work.VERIFY, () -> {
             processor.authenticator().verify(caller);
-            client = null;
-            memory = clientMemory();
+            identifyAgain();
             admit();
         });
     }
@@ -264,13 +203,26 @@ public final class Call implements Requester {
      * version, so this polls for a while.
      */
     private void awaitFeature(int pollsLeft) {
-        var feature = feature();
+        var feature = policy.feature() == Feature.ETCD && hasRequestId() ? Feature.EXTENSIONS : policy.feature();
         if (feature == Feature.ETCD || member().state().members().allows(feature)) {
             schedule();
             return;
         }
         EtcdError.NOT_CAPABLE.throwIf(pollsLeft == 0 || someMemberLacks(feature));
         after(processor.delay(VERSION_POLL_INTERVAL), done -> awaitFeature(pollsLeft - 1));
+    }
+
+    /** Returns whether the cluster has decided its version, and some member is not known to support the feature. */
+    private boolean someMemberLacks(Feature feature) {
+        var member = member();
+        var members = member.state().members();
+        if (members.version() == null) return false;
+        return members.all().stream().anyMatch(each -> {
+            var version = each.getID() == member.memberId()
+                    ? member.state().serverVersion()
+                    : member.connections().versionOf(each.getID());
+            return version == null || !version.has(feature);
+        });
     }
 
     /**
@@ -394,35 +346,6 @@ public final class Call implements Requester {
         ReadIndexWait.start(this, consistency, () -> run(step), this::completeExceptionally);
     }
 
-    // The responses of a streaming call.
-
-    /** Shows a response to the observers. Throws if the member must not send it. */
-    void beforeSending(ResponseBody response) {
-        if (member().state().isCorrupt()) throw new RpcException(EtcdError.STORE_CORRUPT);
-        observers.onResponse(response);
-    }
-
-    void setWriter(ResponseWriter connection) {
-        writer = connection;
-    }
-
-    /**
-     * Writes responses to the client's connection on this thread, instead of emitting them from the call's source.
-     *
-     * @return see {@link ResponseWriter#write}; null if the transport takes responses only from the source
-     */
-    public @Nullable CompletableFuture<Void> tryWrite(List<ResponseBody> batch) {
-        if (writer == null) return null;
-        try {
-            // This failure may reach the client before that of the call does, so it must have the same status.
-            if (hasEnded()) throw new RpcException(ended.resultNow());
-            batch.forEach(this::beforeSending);
-            return writer.write(batch);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
     // The end of the client's call.
 
     /** Ends the client's call at once, unless it has ended. Any thread may do this while a step is still running. */
@@ -446,28 +369,6 @@ public final class Call implements Requester {
         return true;
     }
 
-    boolean hasEnded() {
-        return ended.isDone();
-    }
-
-    /** Runs the action when the client's call has ended, in whatever way. */
-    public void onClose(Runnable action) {
-        ended.thenRun(action);
-    }
-
-    /** Runs the action if the client's call ends with an error. */
-    void onFailure(Consumer<RpcException> action) {
-        ended.thenAccept(status -> {
-            if (!status.equals(GrpcStatus.OK)) action.accept(new RpcException(status));
-        });
-    }
-
-    /** Frees the memory of a response stream. Its last messages may wait in the transport after the call has ended. */
-    public void releaseWhenSent(Runnable release) {
-        var lifetime = caller.origin().lifetime();
-        onClose(lifetime == null ? release : () -> lifetime.released().thenRun(release));
-    }
-
     /**
      * Declares that the call may wait indefinitely, and that it has reserved its memory with {@link #reserve}. From now on it fails
      * if its client goes away, and for the same reasons as an endless stream. Then {@code onFailure} runs.
@@ -478,38 +379,14 @@ public final class Call implements Requester {
         onFailure(failure -> onFailure.run());
         var lifetime = caller.origin().lifetime();
         if (lifetime != null) lifetime.cancelled().thenRun(() -> fail(new RpcException(GrpcStatus.CONTEXT_CANCELED)));
-        failAtDeadline();
-        failWithoutLeader();
+        processor.failAtDeadline(this);
+        processor.failWithoutLeader(this);
         processor.failOnStop(this);
     }
 
-    /** Starts a timer that fails the call at its deadline, if it has one. */
-    void failAtDeadline() {
-        if (caller.deadlineNanos() == 0 || hasEnded()) return;
-        var system = processor.system();
-        var remaining = Duration.ofNanos(Math.max(0, remainingNanos()));
-        Runnable expire = () -> fail(EtcdError.DEADLINE_EXCEEDED);
-        onClose(system.scheduler().scheduleOnce(remaining, expire, system.executionContext())::cancel);
-    }
-
-    /** If the caller requires a leader, fails the call when several checks in a row find none (spec W-29). */
-    void failWithoutLeader() {
-        if (!caller.requireLeader()) return;
-        var withoutLeader = new AtomicInteger();
-        Runnable check = () -> {
-            if (member().status().hasLeader()) withoutLeader.set(0);
-            else if (withoutLeader.incrementAndGet() >= CHECKS_WITHOUT_LEADER) fail(EtcdError.NO_LEADER);
-        };
-        var system = processor.system();
-        var interval = processor.settings().electionTimeout();
-        onClose(
-                system.scheduler().scheduleWithFixedDelay(interval, interval, check, system.executionContext())
-                        ::cancel);
-    }
-
-    void failIfOutOfService() {
-        var error = serviceError();
-        if (error != null) fail(error);
+    /** Returns whether the call has waited for another client, as a lock does. */
+    public boolean isBlocking() {
+        return blocking;
     }
 
     private RpcException clientError(Throwable failure) {
@@ -526,6 +403,10 @@ public final class Call implements Requester {
     }
 
     // Nested calls.
+
+    private Call nested(Operation other, Caller as) {
+        return new Call(processor, other, as, observers, root);
+    }
 
     /**
      * Runs another operation for the same caller, with all its checks. Its response must be small. Dependent stages may run on the
@@ -563,253 +444,5 @@ public final class Call implements Requester {
     /** Throws {@link RequestException} unless the caller may make this request now. */
     public void authorize(Operation other) {
         nested(other, caller).permissions();
-    }
-
-    /** Adapts a request to the member's actors, which respond to a callback. */
-    public static <R extends Message> CompletableFuture<R> ask(
-            Consumer<ResponseCallback> request, Class<R> responseType) {
-        var response = new CompletableFuture<R>();
-        request.accept(outcome -> {
-            switch (outcome) {
-                case Outcome.Success(var message) -> response.complete(responseType.cast(message));
-                case Outcome.Failure(var error, var detail) ->
-                    response.completeExceptionally(new RequestException(error, detail));
-            }
-        });
-        return response;
-    }
-
-    // The caller.
-
-    /** Returns the client and its metadata. */
-    public Caller caller() {
-        return caller;
-    }
-
-    /** Returns whose share the call uses. */
-    public Client client() {
-        var known = root.client;
-        if (known == null) {
-            known = processor.client(root.caller);
-            root.client = known;
-        }
-        return known;
-    }
-
-    /** Returns the user, or else the name in the certificate; null if there is neither, or if the token is invalid. */
-    public @Nullable String userName() {
-        return processor.authenticator().userName(caller);
-    }
-
-    /** Authorizes the operation, unless no user or role has changed since the last time, and returns the permissions. */
-    public Permissions permissions() {
-        var checked = permissions;
-        if (checked != null && checked.auth() == member().state().auth()) return checked;
-        var mode = policy.audit() == Operation.AuditKind.READ ? AuthChecks.Mode.CURRENT_REVISION : AuthChecks.Mode.FULL;
-        checked = checkPermissions(operation instanceof Command ? AuthChecks.Mode.PRELIMINARY : mode);
-        permissions = checked;
-        return checked;
-    }
-
-    /** Authorizes the operation in the current state, and returns the permissions. */
-    AuthChecks checkPermissions(AuthChecks.Mode mode) {
-        boolean forStatus = policy.priority() == Priority.STATUS;
-        var checks = processor.authenticator().permissions(caller, forStatus, mode, this::onIdentified);
-        if (checks.auth().enabled()) operation.authorize(checks, state());
-        return checks;
-    }
-
-    /** Saves {@link #client} a second validation of the token, and corrects it if this member did not know the token at first. */
-    private void onIdentified(AuthInfo identity) {
-        if (caller.credentials() instanceof Caller.Credentials.Presented
-                && !identity.user().isEmpty()) root.client = new Client(Client.Kind.USER, identity.user());
-    }
-
-    /** Completes once this member can validate the caller's token, which another member may have issued a moment ago. */
-    public CompletableFuture<?> awaitToken() {
-        var known = new CompletableFuture<Done>();
-        Runnable complete = () -> known.complete(Done.getInstance());
-        if (!processor.authenticator().isTokenAhead(caller)) complete.run();
-        else ReadIndexWait.start(this, Consistency.LINEARIZABLE, complete, known::completeExceptionally);
-        return known;
-    }
-
-    // Memory.
-
-    /** Returns the caller's share of a memory budget. */
-    public ConnectionShare memory(Budget budget) {
-        return memory.of(budget);
-    }
-
-    /** Returns an empty reservation for a long-lived call, which must be closed. Each denial is counted and logged as this limit. */
-    public MemoryBudgets.Reservation reserve(Budget budget, Limit limit) {
-        var limits = processor.limits();
-        Object address = Objects.requireNonNullElse(caller.origin().address(), "");
-        return memory(budget).reserve(deniedBytes -> limits.onExceeded(limit, address));
-    }
-
-    ResponseBody body(Message response) {
-        return new MessageBody(response, memory(Budget.REPLIES).reserve());
-    }
-
-    /** If the transport has found the user, the token is not validated again for this. */
-    private ClientMemory clientMemory() {
-        var view = Objects.requireNonNullElse(caller.origin().memory(), processor.memory());
-        var owner = view.client() instanceof Client known && known.kind() == Client.Kind.USER ? known : client();
-        return view.forClient(owner, policy.priority().isPrivileged());
-    }
-
-    /**
-     * Takes over the memory with which the transport has admitted the request, and so does not wait for any. A request that was not
-     * admitted, or that is larger than its body suggested, gets memory only if there is some.
-     */
-    private boolean tryReserve(Message request) {
-        var reservation = caller.requestMemory(memory);
-        requestMemory = reservation;
-        long bytes = CALL_BYTES + request.getSerializedSize();
-        // The transport can only guess the number of operations, so a txn returns what it does not need.
-        boolean reserved = request instanceof TxnRequest txn
-                ? reservation.tryResize(bytes + Txn.operations(txn) * OPERATION_BYTES)
-                : reservation.tryGrowTo(bytes);
-        if (!reserved) reservation.close();
-        return reserved || policy.priority() == Priority.STATUS;
-    }
-
-    private void releaseRequest() {
-        if (requestMemory != null) requestMemory.close();
-    }
-
-    // Scheduling.
-
-    /** Returns the executor for a step that reads the store. Tasks run in fair order, and are never dropped. */
-    public Executor executor(Work work) {
-        return processor.scheduler().executor(this, work);
-    }
-
-    @Override
-    public Flow flow() {
-        return new Flow(root.policy.priority(), client(), caller.connection());
-    }
-
-    @Override
-    public long remainingNanos() {
-        return caller.deadlineNanos() == 0
-                ? Long.MAX_VALUE
-                : caller.deadlineNanos() - state().clock().clientNanoTime();
-    }
-
-    /** A nested command is never abandoned, because it may undo an earlier one. */
-    @Override
-    public boolean isAbandoned() {
-        if (isNested() && operation instanceof Command) return false;
-        var lifetime = caller.origin().lifetime();
-        return hasEnded() || (lifetime != null && lifetime.closed().isDone());
-    }
-
-    @Override
-    public void onDequeued(long waitedNanos) {
-        times.add(CallTimes.Phase.QUEUE, waitedNanos);
-        processor.metrics().recordQueued(root.policy.priority(), waitedNanos);
-    }
-
-    // The operation and its member.
-
-    /** Returns what the call does. For a streaming call, it is the operation of an empty request. */
-    public Operation operation() {
-        return operation;
-    }
-
-    /** Returns the policy of the operation. */
-    public Operation.Policy policy() {
-        return policy;
-    }
-
-    /** Returns the member that serves the call. */
-    public MemberApi member() {
-        return processor.member();
-    }
-
-    /** Returns the applied state. Do not keep it, because a snapshot replaces it. */
-    public State state() {
-        return member().state().current();
-    }
-
-    /** Returns the processor, for its settings and for what all calls share. */
-    public RequestProcessor processor() {
-        return processor;
-    }
-
-    /** Returns the observers of the client's call. */
-    public Observers observers() {
-        return observers;
-    }
-
-    /** Returns when the client's request arrived, on the member's clock. */
-    public long startNanos() {
-        return startNanos;
-    }
-
-    /** Returns where the time of the client's call has gone so far. */
-    public CallTimes times() {
-        return times;
-    }
-
-    /** Returns whether the call has waited for another client, as a lock does. */
-    public boolean isBlocking() {
-        return blocking;
-    }
-
-    boolean isNested() {
-        return root != this;
-    }
-
-    long term() {
-        return term;
-    }
-
-    long nanoTime() {
-        return state().clock().nanoTime();
-    }
-
-    private boolean isWrite() {
-        return policy.idempotence() != Operation.Idempotence.READ_ONLY;
-    }
-
-    /** Returns the error if the member is out of service for this call. An operator can still administer a full replica. */
-    private @Nullable EtcdError serviceError() {
-        if (policy.priority() == Priority.STATUS) return null;
-        var error = member().serviceError();
-        return error == EtcdError.REPLICA_NO_SPACE && root.policy.priority() == Priority.ADMIN ? null : error;
-    }
-
-    /** The request ID, if the client has sent one and this is its command, for which it counts. */
-    @Nullable
-    RequestId requestId() {
-        var text = caller.requestId();
-        if (text == null || root != this || policy.idempotence() != Operation.Idempotence.DEDUPLICATED) return null;
-        var id = RequestId.parse(text);
-        EtcdError.REQUEST_ID_INVALID.throwIf(id == null);
-        return id;
-    }
-
-    /** Returns what all members must support. */
-    private Feature feature() {
-        boolean hasId = root == this
-                && caller.requestId() != null
-                && policy.idempotence() == Operation.Idempotence.DEDUPLICATED;
-        return hasId && policy.feature() == Feature.ETCD ? Feature.EXTENSIONS : policy.feature();
-    }
-
-    /** Returns whether the cluster has decided its version, and some member is not known to support the feature. */
-    private boolean someMemberLacks(Feature feature) {
-        var member = member();
-        var members = member.state().members();
-        if (members.version() == null) return false;
-        return members.all().stream().anyMatch(each -> {
-            var version = each.getID() == member.memberId()
-                    ? member.state().serverVersion()
-                    : member.connections().versionOf(each.getID());
-            return version == null || !version.has(feature);
-        });
     }
 }

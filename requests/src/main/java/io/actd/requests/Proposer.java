@@ -214,8 +214,8 @@ final class Proposer {
             call.observers().onProposed(entry.getHeader().getID());
             if (cost.heapBytes() > 0 && before > 0 && (before + cost.heapBytes()) * members > freeHeapBytes(cost))
                 complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
-            else if (call.term() == 0) member.propose(CommandPayload.of(entry), this);
-            else member.proposeInTerm(call.term(), CommandPayload.of(entry), this);
+            else if (call.term == 0) member.propose(CommandPayload.of(entry), this);
+            else member.proposeInTerm(call.term, CommandPayload.of(entry), this);
         }
 
         /**

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
@@ -29,6 +30,8 @@ import org.apache.pekko.stream.javadsl.Source;
  * <p>Thread-safe. No method blocks. Futures and sources fail only with {@link RpcException}.
  */
 public final class RequestProcessor {
+    private static final int CHECKS_WITHOUT_LEADER = 3;
+
     private final ActorSystem<?> system;
     private final MemberApi member;
     private final Authenticator authenticator;
@@ -66,7 +69,10 @@ public final class RequestProcessor {
         this.authenticator = new Authenticator(member, settings.auth());
         this.scheduler = new Scheduler(system, member);
         this.proposer = new Proposer(member, settings.limits(), system.executionContext());
-        member.whileOutOfService(() -> endless.forEach(Call::failIfOutOfService));
+        member.whileOutOfService(() -> endless.forEach(call -> {
+            var error = call.serviceError();
+            if (error != null) call.fail(error);
+        }));
     }
 
     /**
@@ -85,7 +91,7 @@ public final class RequestProcessor {
             RpcMethod<Q> method, Q request, Caller caller, Function<ResponseBody, T> encoder) {
         var call = Call.accept(this, method, request, caller);
         var response = call.serve(encoder);
-        call.failAtDeadline();
+        failAtDeadline(call);
         return response;
     }
 
@@ -108,7 +114,7 @@ public final class RequestProcessor {
         var call = Call.accept(this, method, method.prototype(), caller);
         var responses = serveStream(method, requests, call);
         return writer -> {
-            call.setWriter(writer);
+            call.writer = writer;
             return writer.writeAll(responses);
         };
     }
@@ -262,6 +268,27 @@ public final class RequestProcessor {
 
     Object shared(Shared<?> key) {
         return shared.computeIfAbsent(key, absent -> key.factory().apply(this));
+    }
+
+    /** Starts a timer that fails the call at its deadline, if it has one. */
+    void failAtDeadline(Call call) {
+        if (call.caller().deadlineNanos() == 0 || call.hasEnded()) return;
+        var remaining = Duration.ofNanos(Math.max(0, call.remainingNanos()));
+        Runnable expire = () -> call.fail(EtcdError.DEADLINE_EXCEEDED);
+        call.onClose(system.scheduler().scheduleOnce(remaining, expire, system.executionContext())::cancel);
+    }
+
+    /** If the caller requires a leader, fails the call when several checks in a row find none (spec W-29). */
+    void failWithoutLeader(Call call) {
+        if (!call.caller().requireLeader()) return;
+        var withoutLeader = new AtomicInteger();
+        Runnable check = () -> {
+            if (member.status().hasLeader()) withoutLeader.set(0);
+            else if (withoutLeader.incrementAndGet() >= CHECKS_WITHOUT_LEADER) call.fail(EtcdError.NO_LEADER);
+        };
+        var interval = settings.electionTimeout();
+        var timer = system.scheduler().scheduleWithFixedDelay(interval, interval, check, system.executionContext());
+        call.onClose(timer::cancel);
     }
 
     void failOnStop(Call call) {

@@ -73,8 +73,8 @@ final class StreamLifecycle extends GraphStage<FlowShape<ResponseBody, ResponseB
         public void preStart() {
             AsyncCallback<Throwable> fail = createAsyncCallback(this::failStage);
             call.onFailure(fail::invoke);
-            call.failAtDeadline();
-            call.failWithoutLeader();
+            call.processor().failAtDeadline(call);
+            call.processor().failWithoutLeader(call);
             if (!(call.operation() instanceof StreamOperation stream) || stream.isEndless())
                 call.processor().failOnStop(call);
         }

@@ -1,13 +1,30 @@
 package io.actd.actors.api;
 
+import com.google.protobuf.Message;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
 import io.actd.statemachine.range.DeferredResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Receives the outcome of a request. Called once, on any thread; must neither block nor throw. */
 @FunctionalInterface
 public interface ResponseCallback {
     void complete(Outcome outcome);
+
+    /** Makes a request with a new callback, and returns its response. The future fails with {@link RequestException}. */
+    static <R extends Message> CompletableFuture<R> ask(Consumer<ResponseCallback> request, Class<R> responseType) {
+        var response = new CompletableFuture<R>();
+        request.accept(outcome -> {
+            switch (outcome) {
+                case Outcome.Success(var message) -> response.complete(responseType.cast(message));
+                case Outcome.Failure(var error, var detail) ->
+                    response.completeExceptionally(new RequestException(error, detail));
+            }
+        });
+        return response;
+    }
 
     /** Called first if this member has applied the command, with the time that the applier spent on it, in nanoseconds. */
     default void onApplied(long applyNanos) {}

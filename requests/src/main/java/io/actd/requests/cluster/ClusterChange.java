@@ -2,6 +2,7 @@ package io.actd.requests.cluster;
 
 import com.google.protobuf.Message;
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.TransferReason;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.EtcdError;
@@ -45,7 +46,7 @@ public interface ClusterChange extends Procedure {
     /** The change may be applied here or on the leader, so the response gets this member's header. */
     private static CompletionStage<Message> apply(MemberChange change, Call call, Message.Builder response) {
         var type = response.getDescriptorForType();
-        return Call.ask(callback -> call.member().changeMembers(change, callback), MemberListResponse.class)
+        return ResponseCallback.ask(callback -> call.member().changeMembers(change, callback), MemberListResponse.class)
                 .thenApply(list -> response.setField(
                                 type.findFieldByName("header"), call.member().header(0))
                         .setField(type.findFieldByName("members"), list.getMembersList())
@@ -129,7 +130,7 @@ public interface ClusterChange extends Procedure {
 
         @Override
         public CompletionStage<Message> execute(Call call) {
-            return Call.ask(
+            return ResponseCallback.ask(
                     callback -> call.member().forwardLeadershipTransfer(request.getTargetId(), callback),
                     Message.class);
         }
@@ -144,7 +145,7 @@ public interface ClusterChange extends Procedure {
         @Override
         public CompletionStage<Message> execute(Call call) {
             EtcdError.NOT_LEADER.throwIf(!call.member().status().isLeader());
-            return Call.ask(
+            return ResponseCallback.ask(
                     callback ->
                             call.member().transferLeadership(request.getTargetID(), TransferReason.REQUESTED, callback),
                     Message.class);

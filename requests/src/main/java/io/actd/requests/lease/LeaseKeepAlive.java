@@ -3,6 +3,7 @@ package io.actd.requests.lease;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.actd.actors.api.ResponseCallback;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
@@ -66,6 +67,6 @@ public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure
     }
 
     private CompletionStage<Message> renew(Call call) {
-        return Call.ask(callback -> call.member().keepAlive(request.getID(), callback), Message.class);
+        return ResponseCallback.ask(callback -> call.member().keepAlive(request.getID(), callback), Message.class);
     }
 }

@@ -2,6 +2,7 @@ package io.actd.requests.lease;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.lease.LeaseListings;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.Feature;
@@ -54,7 +55,7 @@ public interface LeaseQuery extends Procedure {
                     .leaseLookups()
                     .run(
                             call,
-                            () -> Call.ask(
+                            () -> ResponseCallback.ask(
                                     callback -> call.member().timeToLive(request.getID(), callback),
                                     LeaseTimeToLiveResponse.class));
             return ttl.thenCompose(lease -> !request.getKeys() || lease.getTTL() < 0
@@ -86,7 +87,7 @@ public interface LeaseQuery extends Procedure {
             return call.processor()
                     .scheduler()
                     .leaseLists()
-                    .run(call, () -> Call.ask(call.member()::leases, Message.class));
+                    .run(call, () -> ResponseCallback.ask(call.member()::leases, Message.class));
         }
     }
 }

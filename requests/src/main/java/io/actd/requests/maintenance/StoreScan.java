@@ -1,6 +1,7 @@
 package io.actd.requests.maintenance;
 
 import com.google.protobuf.Message;
+import io.actd.actors.api.ResponseCallback;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
@@ -46,7 +47,7 @@ public interface StoreScan extends Procedure {
         long startNanos = call.state().clock().nanoTime();
         var outcome = hash.apply(call.member().state().maintenance());
         call.processor().metrics().recordHash(upToRevision, call.state().clock().nanoTime() - startNanos);
-        return Call.ask(callback -> callback.complete(outcome), Message.class);
+        return ResponseCallback.ask(callback -> callback.complete(outcome), Message.class);
     }
 
     /** Spec MT-14. */

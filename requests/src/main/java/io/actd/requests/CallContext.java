@@ -1,0 +1,346 @@
+package io.actd.requests;
+
+import com.google.protobuf.Message;
+import io.actd.actors.member.MemberApi;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestId;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.requests.memory.ClientMemory;
+import io.actd.requests.memory.ConnectionShare;
+import io.actd.requests.scheduler.Client;
+import io.actd.requests.scheduler.Flow;
+import io.actd.requests.scheduler.Requester;
+import io.actd.statemachine.auth.AuthChecks;
+import io.actd.statemachine.kv.Txn;
+import io.actd.statemachine.operation.AuthInfo;
+import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Operation.Consistency;
+import io.actd.statemachine.operation.Operation.Priority;
+import io.actd.statemachine.operation.Operation.Work;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.State;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the steps of a {@link Call} and its operation know about the call: who has made it, which memory and threads it may use, and
+ * whether it has ended. A nested call shares most of this with the client's call. The public methods are thread-safe.
+ */
+public abstract sealed class CallContext implements Requester permits Call {
+    /** The heap that a pending call uses in addition to the bytes of its request. */
+    public static final long CALL_BYTES = 1024;
+
+    /** The additional heap for each operation of a txn. */
+    private static final long OPERATION_BYTES = 150;
+
+    final RequestProcessor processor;
+    final Operation operation;
+    final Operation.Policy policy;
+    final Caller caller;
+
+    // These belong to the client's call, which is the root.
+    private final CallContext root;
+    final Observers observers;
+    final CallTimes times;
+    private final long startNanos;
+    final CompletableFuture<GrpcStatus> ended;
+
+    @Nullable
+    ResponseWriter writer;
+
+    private ClientMemory memory;
+    /** Accounts for the request as long as a step refers to it. */
+    private MemoryBudgets.@Nullable Reservation requestMemory;
+
+    private @Nullable Client client;
+    private @Nullable AuthChecks permissions;
+
+    CallContext(
+            RequestProcessor processor,
+            Operation operation,
+            Caller caller,
+            Observers observers,
+            @Nullable CallContext root) {
+        this.processor = processor;
+        this.operation = operation;
+        this.policy = operation.policy();
+        this.caller = caller;
+        this.observers = observers;
+        this.root = root == null ? this : root;
+        this.ended = root == null ? new CompletableFuture<>() : root.ended;
+        this.times = root == null ? new CallTimes() : root.times;
+        this.startNanos = root == null ? nanoTime() - caller.origin().queuedNanos() : root.startNanos;
+        this.memory = root == null ? clientMemory() : root.memory;
+    }
+
+    // The end of the client's call.
+
+    boolean hasEnded() {
+        return ended.isDone();
+    }
+
+    /** Runs the action when the client's call has ended, in whatever way. */
+    public void onClose(Runnable action) {
+        ended.thenRun(action);
+    }
+
+    /** Runs the action if the client's call ends with an error. */
+    void onFailure(Consumer<RpcException> action) {
+        ended.thenAccept(status -> {
+            if (!status.equals(GrpcStatus.OK)) action.accept(new RpcException(status));
+        });
+    }
+
+    /** Frees the memory of a response stream. Its last messages may wait in the transport after the call has ended. */
+    public void releaseWhenSent(Runnable release) {
+        var lifetime = caller.origin().lifetime();
+        onClose(lifetime == null ? release : () -> lifetime.released().thenRun(release));
+    }
+
+    // The responses of a streaming call.
+
+    /** Shows a response to the observers. Throws if the member must not send it. */
+    void beforeSending(ResponseBody response) {
+        if (member().state().isCorrupt()) throw new RpcException(EtcdError.STORE_CORRUPT);
+        observers.onResponse(response);
+    }
+
+    /**
+     * Writes responses to the client's connection on this thread, instead of emitting them from the call's source.
+     *
+     * @return see {@link ResponseWriter#write}; null if the transport takes responses only from the source
+     */
+    public @Nullable CompletableFuture<Void> tryWrite(List<ResponseBody> batch) {
+        if (writer == null) return null;
+        try {
+            // This failure may reach the client before that of the call does, so it must have the same status.
+            if (hasEnded()) throw new RpcException(ended.resultNow());
+            batch.forEach(this::beforeSending);
+            return writer.write(batch);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    // The caller.
+
+    /** Returns the client and its metadata. */
+    public Caller caller() {
+        return caller;
+    }
+
+    /** Returns whose share the call uses. */
+    public Client client() {
+        var known = root.client;
+        if (known == null) {
+            known = processor.client(root.caller);
+            root.client = known;
+        }
+        return known;
+    }
+
+    /** Returns the user, or else the name in the certificate; null if there is neither, or if the token is invalid. */
+    public @Nullable String userName() {
+        return processor.authenticator().userName(caller);
+    }
+
+    /** Authorizes the operation, unless no user or role has changed since the last time, and returns the permissions. */
+    public Permissions permissions() {
+        var checked = permissions;
+        if (checked != null && checked.auth() == member().state().auth()) return checked;
+        var mode = policy.audit() == Operation.AuditKind.READ ? AuthChecks.Mode.CURRENT_REVISION : AuthChecks.Mode.FULL;
+        checked = checkPermissions(operation instanceof Command ? AuthChecks.Mode.PRELIMINARY : mode);
+        permissions = checked;
+        return checked;
+    }
+
+    /** Authorizes the operation in the current state, and returns the permissions. */
+    AuthChecks checkPermissions(AuthChecks.Mode mode) {
+        boolean forStatus = policy.priority() == Priority.STATUS;
+        var checks = processor.authenticator().permissions(caller, forStatus, mode, this::onIdentified);
+        if (checks.auth().enabled()) operation.authorize(checks, state());
+        return checks;
+    }
+
+    /** Saves {@link #client} a second validation of the token, and corrects it if this member did not know the token at first. */
+    private void onIdentified(AuthInfo identity) {
+        if (caller.credentials() instanceof Caller.Credentials.Presented
+                && !identity.user().isEmpty()) root.client = new Client(Client.Kind.USER, identity.user());
+    }
+
+    /** Completes once this member can validate the caller's token, which another member may have issued a moment ago. */
+    public CompletableFuture<?> awaitToken() {
+        var known = new CompletableFuture<Done>();
+        Runnable complete = () -> known.complete(Done.getInstance());
+        if (!processor.authenticator().isTokenAhead(caller)) complete.run();
+        else ReadIndexWait.start(this, Consistency.LINEARIZABLE, complete, known::completeExceptionally);
+        return known;
+    }
+
+    // Memory.
+
+    /** Returns the caller's share of a memory budget. */
+    public ConnectionShare memory(Budget budget) {
+        return memory.of(budget);
+    }
+
+    /** Returns an empty reservation for a long-lived call, which must be closed. Each denial is counted and logged as this limit. */
+    public MemoryBudgets.Reservation reserve(Budget budget, Limit limit) {
+        var limits = processor.limits();
+        Object address = Objects.requireNonNullElse(caller.origin().address(), "");
+        return memory(budget).reserve(deniedBytes -> limits.onExceeded(limit, address));
+    }
+
+    ResponseBody body(Message response) {
+        return new MessageBody(response, memory(Budget.REPLIES).reserve());
+    }
+
+    /** Moves the call to the share of the user whose token has just been verified. */
+    void identifyAgain() {
+        client = null;
+        memory = clientMemory();
+    }
+
+    /** If the transport has found the user, the token is not validated again for this. */
+    private ClientMemory clientMemory() {
+        var view = Objects.requireNonNullElse(caller.origin().memory(), processor.memory());
+        var owner = view.client() instanceof Client known && known.kind() == Client.Kind.USER ? known : client();
+        return view.forClient(owner, policy.priority().isPrivileged());
+    }
+
+    /**
+     * Takes over the memory with which the transport has admitted the request, and so does not wait for any. A request that was not
+     * admitted, or that is larger than its body suggested, gets memory only if there is some.
+     */
+    boolean tryReserve(Message request) {
+        var reservation = caller.requestMemory(memory);
+        requestMemory = reservation;
+        long bytes = CALL_BYTES + request.getSerializedSize();
+        // The transport can only guess the number of operations, so a txn returns what it does not need.
+        boolean reserved = request instanceof TxnRequest txn
+                ? reservation.tryResize(bytes + Txn.operations(txn) * OPERATION_BYTES)
+                : reservation.tryGrowTo(bytes);
+        if (!reserved) reservation.close();
+        return reserved || policy.priority() == Priority.STATUS;
+    }
+
+    void releaseRequest() {
+        if (requestMemory != null) requestMemory.close();
+    }
+
+    // Scheduling.
+
+    /** Returns the executor for a step that reads the store. Tasks run in fair order, and are never dropped. */
+    public Executor executor(Work work) {
+        return processor.scheduler().executor(this, work);
+    }
+
+    @Override
+    public Flow flow() {
+        return new Flow(root.policy.priority(), client(), caller.connection());
+    }
+
+    @Override
+    public long remainingNanos() {
+        return caller.deadlineNanos() == 0
+                ? Long.MAX_VALUE
+                : caller.deadlineNanos() - state().clock().clientNanoTime();
+    }
+
+    /** A nested command is never abandoned, because it may undo an earlier one. */
+    @Override
+    public boolean isAbandoned() {
+        if (isNested() && operation instanceof Command) return false;
+        var lifetime = caller.origin().lifetime();
+        return hasEnded() || (lifetime != null && lifetime.closed().isDone());
+    }
+
+    @Override
+    public void onDequeued(long waitedNanos) {
+        times.add(CallTimes.Phase.QUEUE, waitedNanos);
+        processor.metrics().recordQueued(root.policy.priority(), waitedNanos);
+    }
+
+    // The operation and its member.
+
+    /** Returns what the call does. For a streaming call, it is the operation of an empty request. */
+    public Operation operation() {
+        return operation;
+    }
+
+    /** Returns the policy of the operation. */
+    public Operation.Policy policy() {
+        return policy;
+    }
+
+    /** Returns the member that serves the call. */
+    public MemberApi member() {
+        return processor.member();
+    }
+
+    /** Returns the applied state. Do not keep it, because a snapshot replaces it. */
+    public State state() {
+        return member().state().current();
+    }
+
+    /** Returns the processor, for its settings and for what all calls share. */
+    public RequestProcessor processor() {
+        return processor;
+    }
+
+    /** Returns the observers of the client's call. */
+    public Observers observers() {
+        return observers;
+    }
+
+    /** Returns when the client's request arrived, on the member's clock. */
+    public long startNanos() {
+        return startNanos;
+    }
+
+    /** Returns where the time of the client's call has gone so far. */
+    public CallTimes times() {
+        return times;
+    }
+
+    boolean isNested() {
+        return root != this;
+    }
+
+    long nanoTime() {
+        return state().clock().nanoTime();
+    }
+
+    boolean isWrite() {
+        return policy.idempotence() != Operation.Idempotence.READ_ONLY;
+    }
+
+    /** Returns the error if the member is out of service for this call. An operator can still administer a full replica. */
+    @Nullable
+    EtcdError serviceError() {
+        if (policy.priority() == Priority.STATUS) return null;
+        var error = member().serviceError();
+        return error == EtcdError.REPLICA_NO_SPACE && root.policy.priority() == Priority.ADMIN ? null : error;
+    }
+
+    /** Returns whether the client has sent a request ID, and this is its command, for which the ID counts. */
+    boolean hasRequestId() {
+        return caller.requestId() != null && !isNested() && policy.idempotence() == Operation.Idempotence.DEDUPLICATED;
+    }
+
+    @Nullable
+    RequestId requestId() {
+        if (!hasRequestId()) return null;
+        var id = RequestId.parse(Objects.requireNonNull(caller.requestId()));
+        EtcdError.REQUEST_ID_INVALID.throwIf(id == null);
+        return id;
+    }
+}
