@@ -276,7 +276,7 @@ final class ClientConnection extends ChannelDuplexHandler {
     }
 
     /** Runs the task at once if this thread is the event loop, or if the port has closed. */
-    private void runOnLoop(Runnable task) {
+    void runOnLoop(Runnable task) {
         if (channel.eventLoop().inEventLoop() || !execute(task)) task.run();
     }
 

@@ -218,12 +218,11 @@ abstract class Exchange {
 
     private void respondLater(HttpResponse response) {
         lifetime.releaseAdmitted();
-        boolean open = connection.execute(() -> {
+        connection.runOnLoop(() -> {
             pending = false;
             addUnhandled(-1);
             respond(response);
         });
-        if (!open) sender.discard(response);
     }
 
     void respond(HttpResponse response) {
