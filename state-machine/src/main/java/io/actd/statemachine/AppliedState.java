@@ -173,12 +173,6 @@ final class AppliedState implements State {
         return consistentIndex.writeIfAdvanced(backend);
     }
 
-    private long extensionHeapBytes() {
-        long bytes = 0;
-        for (var table : extensionTables) bytes += table.heapBytes();
-        return bytes;
-    }
-
     /** Runs an effect, and checks that it has not evaded the steps by leaving its writes undeclared. */
     Result apply(Command.Effect effect) {
         try {
@@ -222,7 +216,7 @@ final class AppliedState implements State {
 
     /** Makes the memory budgets measure this state. */
     void registerGauges(MemoryBudgets memory) {
-        memory.of(Budget.STATE).measureWith(() -> store.indexBytes() + leases.heapBytes() + extensionHeapBytes());
+        memory.of(Budget.STATE).measureWith(() -> store.indexBytes() + leases.heapBytes());
         memory.of(Budget.AUTH).measureWith(() -> auth.current().heapBytes() + alarms.heapBytes());
         memory.of(SimpleTokens.MEMORY).measureWith(auth.tokens()::heapBytes);
         memory.of(MvccStore.CACHE).measureWith(store::cacheBytes);

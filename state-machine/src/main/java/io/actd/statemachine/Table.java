@@ -9,6 +9,8 @@ import io.actd.statemachine.operation.State;
  *
  * <p>A table stores a change by putting a record into its bucket of the {@code BufferedBackend}. The next flush writes the
  * records of all tables and the applied index atomically, so a table needs no recovery of its own.
+ *
+ * <p>No memory budget counts the heap of a table, so a table must limit itself to a few megabytes.
  */
 public interface Table {
     /** Observes each command after it was applied or rejected. What it changes must depend only on the log. */
@@ -16,12 +18,4 @@ public interface Table {
 
     /** Puts the records that the table has held back, for example because they change with every command. */
     default void beforeFlush() {}
-
-    /**
-     * Estimates the heap that the table uses, in bytes. It counts against the member's budget for the state, and must be quick.
-     * A table that is limited to a few megabytes may return 0.
-     */
-    default long heapBytes() {
-        return 0;
-    }
 }
