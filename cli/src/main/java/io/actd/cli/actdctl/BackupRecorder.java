@@ -182,7 +182,8 @@ final class BackupRecorder {
     }
 
     private void follow(RpcClient client) throws IOException, HistoryGapException {
-        requireCluster(currentHeader(client).getClusterId());
+        var header = currentHeader(client);
+        requireCluster(header.getClusterId());
         var logEnd = LogFetcher.atEnd(client);
         if (logEnd == null && !hasConnected)
             log.accept(
@@ -196,12 +197,14 @@ final class BackupRecorder {
             throw new HistoryGapException("the server " + (logEnd == null ? "no longer" : "now") + " serves its log");
         } else if (entries != null) {
             entries.requireSameLog(client);
+        } else {
+            snapshots.requireNotRestored(header.getRevision());
         }
         long confirmedNanos = System.nanoTime();
         while (!stopped && destination.acceptsChanges()) {
             boolean confirms = System.nanoTime() - confirmedNanos > CONFIRM_NANOS;
             if (confirms) {
-                currentHeader(client);
+                snapshots.requireNotRestored(currentHeader(client).getRevision());
                 confirmedNanos = System.nanoTime();
             }
             long pauseMillis = entries == null ? IDLE_POLL_MILLIS : savePage(entries, client, confirms);

@@ -52,7 +52,9 @@ final class BackupSnapshotter {
     private final BackupDestination destination;
     private final Consumer<String> log;
     private @Nullable BackupSeries series;
-    private long firstRevision;
+    /** The next snapshot of the series must have at least this revision. */
+    private long minRevision;
+
     private Instant snapshotDue = Instant.MAX;
     private @Nullable FutureTask<Download> running;
 
@@ -71,7 +73,7 @@ final class BackupSnapshotter {
     /** Starts a new series, which immediately needs a snapshot at or after this revision. */
     void begin(BackupSeries newSeries, long revision) {
         series = newSeries;
-        firstRevision = revision;
+        minRevision = revision;
         snapshotDue = Instant.now();
     }
 
@@ -83,8 +85,17 @@ final class BackupSnapshotter {
                         ? 0
                         : newSeries.changes().getFirst().firstRevision() - 1);
         if (!newSeries.snapshots().isEmpty()) {
-            snapshotDue = nextAfter(newSeries.snapshots().getLast().time());
+            var last = newSeries.snapshots().getLast();
+            minRevision = Math.max(minRevision, last.revision());
+            snapshotDue = nextAfter(last.time());
         }
+    }
+
+    /** Throws if the cluster's current revision is lower than that of the last snapshot. */
+    void requireNotRestored(long revision) throws HistoryGapException {
+        if (revision < minRevision)
+            throw new HistoryGapException("the store is at revision " + revision + " and was at " + minRevision
+                    + " before: it was restored from a backup");
     }
 
     private Instant nextAfter(Instant snapshot) {
@@ -145,7 +156,7 @@ final class BackupSnapshotter {
     }
 
     private void add(Download snapshot, RecordSink records) throws IOException {
-        if (!snapshot.series.equals(series) || snapshot.revision < firstRevision) {
+        if (!snapshot.series.equals(series) || snapshot.revision < minRevision) {
             // The snapshot belongs to an older series, or the server lagged behind.
             Files.delete(backup.tempSnapshot());
             snapshotDue = Instant.now().plus(SHORT_RETRY_DELAY);
@@ -153,6 +164,7 @@ final class BackupSnapshotter {
         }
         long bytes = Files.size(backup.tempSnapshot());
         var file = backup.addSnapshot(snapshot.series, snapshot.time, snapshot.revision);
+        minRevision = snapshot.revision;
         if (snapshot.hash != null) records.append(snapshot.hash);
         log.accept("saved a snapshot of revision " + snapshot.revision + ", " + ByteSizes.text(bytes));
         destination.onSnapshot(new SavedSnapshot(file, snapshot.time, snapshot.revision));

@@ -498,14 +498,7 @@ class BackupTest {
     @Test
     void backupOfEtcd_hasOnlySnapshotsAndRefusesAnotherCluster() throws Exception {
         var url = TestServer.peerUrl();
-        var etcd = new ProcessBuilder(
-                        Etcd.binary("etcd"),
-                        "--data-dir=" + directory.resolve("etcd"),
-                        "--listen-client-urls=" + url,
-                        "--advertise-client-urls=" + url,
-                        "--listen-peer-urls=" + TestServer.peerUrl())
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
+        var etcd = startEtcd(url, "etcd");
         var actd = tool;
         tool = new ActdctlRunner(url);
         try {
@@ -519,11 +512,31 @@ class BackupTest {
             var output = actdutl("backup", "verify", backup());
             assertTrue(output.startsWith("0 ") && output.contains(" 0 change files"), output);
             assertEquals("k\n1\n", fromBackup("k"));
+
+            // The same cluster returns with a lower revision, as after a restore.
+            etcd.destroyForcibly().waitFor();
+            etcd = startEtcd(url, "restored");
+            assertEquals(0, tool.run("get", "k", "--dial-timeout=2m").exitCode());
+            save(Duration.ofSeconds(1));
+            await(() -> log.getLast().startsWith("saved a snapshot of revision 1,"));
+            stopBackup();
+            assertEquals("k\n1\n", fromBackup("k", "--at", last));
         } finally {
             etcd.destroyForcibly().waitFor();
         }
         var error = actd.run("backup", "run", backup().toString()).err();
         assertTrue(error.contains("is the backup of cluster"), error);
+    }
+
+    private Process startEtcd(String url, String dataDir) throws Exception {
+        return new ProcessBuilder(
+                        Etcd.binary("etcd"),
+                        "--data-dir=" + directory.resolve(dataDir),
+                        "--listen-client-urls=" + url,
+                        "--advertise-client-urls=" + url,
+                        "--listen-peer-urls=" + TestServer.peerUrl())
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
     }
 
     private String fromBackup(Object... args) {
