@@ -33,6 +33,7 @@ import io.actd.statemachine.alarm.AlarmList;
 import io.actd.statemachine.auth.AuthQuery;
 import io.actd.statemachine.cluster.MemberList;
 import io.actd.statemachine.lease.LeaseGrant;
+import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation.AuditKind;
 import io.actd.statemachine.operation.Operation.BlockedBy;
 import java.io.IOException;
@@ -170,7 +171,7 @@ class AdmissionConformanceTest {
         var valid = new LinkedHashMap<Case, Outcome>();
         assertAll(
                 () -> Case.checkAll(cases, each -> {
-                    var outcome = call(each, User.ADMIN, AlarmType.NONE);
+                    var outcome = allValid ? callWithinCost(each) : call(each, User.ADMIN, AlarmType.NONE);
                     // Only a running learner can be promoted, which DurabilityConformanceTest does.
                     // The applier rejects the commands of managed membership, after all checks of admission.
                     if (outcome.reply.succeeded()
@@ -185,8 +186,31 @@ class AdmissionConformanceTest {
                 () -> checkAudit(cases, User.STRANGER, EnumSet.allOf(AuditKind.class)));
     }
 
-    /** @param grew whether the call has put a key or added a lease */
-    private record Outcome(Reply reply, Set<Bucket> changed, boolean grew) {}
+    /**
+     * @param grew whether the call has put a key or added a lease
+     * @param putBytes the length of the keys and values that it has put
+     */
+    private record Outcome(Reply reply, Set<Bucket> changed, boolean grew, long putBytes) {}
+
+    /** Makes a valid call. The cost of a command must cover what it writes, or it would evade the space quota and the heap limit. */
+    private Outcome callWithinCost(Case each) throws Exception {
+        if (!(each.operation() instanceof Command) || each.transport() != Transport.GRPC)
+            return call(each, User.ADMIN, AlarmType.NONE);
+        fixture.prepare(AlarmType.NONE);
+        var cost = each.operation(fixture).cost(server.state());
+        var outcome = call(each, User.ADMIN, AlarmType.NONE);
+        if (outcome.grew)
+            assertTrue(
+                    cost.spaceBytes() > outcome.putBytes && cost.heapBytes() > 0,
+                    "cost() must include the space and the heap of what the command adds, but it is " + cost + " for "
+                            + outcome);
+        else
+            assertFalse(
+                    each.policy().blockedBy() == BlockedBy.ANY_ALARM
+                            && each.policy().audit() == AuditKind.WRITE,
+                    "must put a key so that its cost can be checked, see Fixture.valueOf: " + outcome);
+        return outcome;
+    }
 
     /** Makes a call, and checks what holds for every user and alarm. */
     private Outcome call(Case each, User user, AlarmType alarm) throws Exception {
@@ -195,9 +219,13 @@ class AdmissionConformanceTest {
         var after = server.contents();
         var all = copyFromUtf8("\0");
         var newKeys = RangeRequest.newBuilder().setKey(all).setRangeEnd(all).setMinModRevision(before.revision() + 1);
-        boolean put = after.revision() > before.revision()
-                && server.kv().range(newKeys.build()).getKvsCount() > 0;
-        var outcome = new Outcome(reply, after.changedSince(before), put || after.leases() > before.leases());
+        long putBytes = after.revision() == before.revision()
+                ? 0
+                : server.kv().range(newKeys.build()).getKvsList().stream()
+                        .mapToLong(put -> put.getKey().size() + put.getValue().size())
+                        .sum();
+        boolean grew = putBytes > 0 || after.leases() > before.leases();
+        var outcome = new Outcome(reply, after.changedSince(before), grew, putBytes);
         if (!outcome.changed.isEmpty()) {
             assertTrue(reply.succeeded(), "a rejected call has left a trace: " + outcome);
             assertFalse(each.isReadOnly(), "is declared READ_ONLY: " + outcome);
@@ -307,7 +335,7 @@ class AdmissionConformanceTest {
                 all.stream().filter(each -> each.operation() instanceof Undo).toList();
         var writes = Stream.concat(puts.stream(), undos.stream()).toList();
         var leased = puts.stream()
-                .filter(each -> each.transport() != Transport.PLAIN && !each.grantsSession())
+                .filter(each -> each.transport() != Transport.PLAIN && each.hasLease(fixture))
                 .toList();
 
         checkRejected(writes, User.STRANGER, Map.of(), EtcdError.PERMISSION_DENIED);

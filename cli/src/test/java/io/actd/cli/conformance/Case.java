@@ -18,7 +18,6 @@ import io.actd.statemachine.kv.Put;
 import io.actd.statemachine.kv.Range;
 import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.operation.Operation;
-import io.actd.statemachine.operation.Operation.AuditKind;
 import io.actd.statemachine.operation.Operation.Idempotence;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -130,9 +129,19 @@ record Case(RpcMethod<?> method, Variant variant, Operation operation, Transport
         return policy().idempotence() == Idempotence.READ_ONLY;
     }
 
-    /** As in etcd, a lock or an election without a lease is first granted one. */
-    boolean grantsSession() {
-        return policy().audit() == AuditKind.LOCK && variant.varies("lease");
+    /** Returns whether the request names a lease, at any depth. */
+    boolean hasLease(Fixture fixture) {
+        var fields = new HashSet<String>();
+        variant.build(method.prototype(), field -> {
+            fields.add(field.getName());
+            return fixture.valueOf(field);
+        });
+        return fields.contains("lease");
+    }
+
+    /** Returns the operation for what the fixture holds now. */
+    Operation operation(Fixture fixture) {
+        return operation(method, variant.build(method.prototype(), fixture::valueOf));
     }
 
     /** Returns the request for what the fixture holds now. */

@@ -1,6 +1,9 @@
 package io.actd.cli.conformance;
 
 import io.actd.node.Actd;
+import io.actd.node.config.NodeConfig;
+import io.actd.node.server.Node;
+import io.actd.persistence.environment.Failpoints;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthStatusRequest;
 import io.actd.protocol.api.AuthenticateRequest;
@@ -13,6 +16,7 @@ import io.actd.protocol.api.SnapshotRequest;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.statemachine.operation.State;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
@@ -58,6 +62,7 @@ final class Server implements AutoCloseable {
     private final Path directory;
     private final Map<User, String> tokens = new EnumMap<>(User.class);
     private AutoCloseable member;
+    private Node node;
     private ManagedChannel channel;
     private Contents contents;
     private long contentsIndex;
@@ -70,7 +75,8 @@ final class Server implements AutoCloseable {
     /** Starts or restarts the member in this JVM. */
     Server start(Map<String, String> moreFlags) throws Exception {
         close();
-        member = Actd.start(flags(moreFlags));
+        node = Node.start(NodeConfig.parse(flags(moreFlags)), new Failpoints(), (exit, reason) -> {});
+        member = node::stop;
         connect();
         return this;
     }
@@ -214,6 +220,11 @@ final class Server implements AutoCloseable {
 
     ExtensionGrpc.ExtensionBlockingStub extension() {
         return ExtensionGrpc.newBlockingStub(asRoot());
+    }
+
+    /** Returns the applied state of a member that runs in this JVM. */
+    State state() {
+        return node.member().state().current();
     }
 
     StatusResponse status() {
