@@ -22,7 +22,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -102,7 +101,7 @@ class DefragmentTest {
                         DefragmentRequest.getDefaultInstance(),
                         DefragmentResponse.getDefaultInstance())));
         while (!defragmented.isDone()) put(bytes("small"));
-        assertEquals(DefragmentResponse.getDefaultInstance(), defragmented.get(1, TimeUnit.SECONDS));
+        assertEquals(DefragmentResponse.getDefaultInstance(), defragmented.join());
         assertTrue(
                 status().getDbSize() < 50L * VALUE_BYTES,
                 "the size shrinks immediately, so that an alarm can be deactivated");

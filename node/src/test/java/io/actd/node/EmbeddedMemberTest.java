@@ -87,7 +87,7 @@ class EmbeddedMemberTest {
         }
         members.forEach(Actd::close);
         for (var member : members) {
-            var end = member.terminated().toCompletableFuture().get(1, TimeUnit.SECONDS);
+            var end = member.terminated().toCompletableFuture().resultNow();
             assertEquals(Actd.Termination.Kind.STOPPED, end.kind());
         }
         for (var url : urls) new ServerSocket(URI.create(url).getPort()).close();

@@ -130,13 +130,17 @@ final class ActiveCalls {
     }
 
     private void sweep() {
-        long now = System.nanoTime();
         try {
-            for (var call : running) call.tick(now);
+            tick(System.nanoTime());
         } finally {
             sweeping.set(false);
             if (!running.isEmpty()) scheduleSweep();
         }
+    }
+
+    /** Lets each call act on the timers that have expired at this {@link System#nanoTime}. */
+    void tick(long now) {
+        for (var call : running) call.tick(now);
     }
 
     static StoreException closedException() {

@@ -1,6 +1,7 @@
 package io.actd.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,8 +11,6 @@ import io.actd.protocol.RequestId;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TcpProxy;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,11 +40,8 @@ class FaultTest extends ServerTest {
     @Test
     void noEndpointReachable_putThrowsUnavailable() throws Exception {
         String dead = "http://127.0.0.1:" + Ports.free();
-        try (var client = Store.connect(Settings.of(dead).withTimeout(Duration.ofSeconds(2)))) {
-            var failure = assertThrows(StoreUnavailableException.class, () -> client.put("b", "1"));
-            assertTrue(failure.getMessage().contains(dead), failure.getMessage());
-            assertTrue(failure.getMessage().contains("refused"), failure.getMessage());
-        }
+        var message = Timeouts.assertUnavailable("refused", Settings.of(dead), client -> client.put("b", "1"));
+        assertTrue(message.contains(dead), message);
     }
 
     @Test
@@ -64,14 +60,8 @@ class FaultTest extends ServerTest {
     @Test
     @Tag("soak")
     void endpointUrl_allowsUnderscoreAndRequiresValidPort() {
-        // DNS may be slow. This fills the JVM's negative cache.
-        assertThrows(UnknownHostException.class, () -> InetAddress.getByName("no_such_host"));
-        for (var url : List.of("http://no_such_host:2379", "no_such_host:2379")) {
-            try (var client = Store.connect(Settings.of(url).withTimeout(Duration.ofSeconds(2)))) {
-                var failure = assertThrows(StoreUnavailableException.class, () -> client.get("b"));
-                assertTrue(failure.getMessage().contains("resolve host no_such_host"), failure.getMessage());
-            }
-        }
+        for (var url : List.of("http://no_such_host:2379", "no_such_host:2379"))
+            Timeouts.assertUnavailable("resolve host no_such_host", Settings.of(url), client -> client.get("b"));
         for (var url : List.of("http://db1:99999", "http://db_1:99999", "http://db_1", "http://:2379"))
             assertThrows(IllegalArgumentException.class, () -> Settings.of(url), url);
     }
@@ -82,7 +72,7 @@ class FaultTest extends ServerTest {
         try (var proxy = new TcpProxy(server.url());
                 var spare = new TcpProxy(server.url())) {
             var settings = Settings.of(proxy.url(), spare.url())
-                    .withTimeout(Duration.ofSeconds(6))
+                    .withTimeout(Duration.ofMinutes(1))
                     .withHedgeDelay(HEDGE_DELAY);
             try (var client = Store.connect(settings)) {
                 client.put("b", "1");
@@ -96,6 +86,7 @@ class FaultTest extends ServerTest {
                             pending.get(60, TimeUnit.SECONDS),
                             client.get("c").orElseThrow().modRevision());
                 } else {
+                    client.calls().tick(System.nanoTime() + settings.timeout().toNanos());
                     var failure = assertThrows(Exception.class, () -> pending.get(60, TimeUnit.SECONDS));
                     assertEquals(
                             OutcomeUnknownException.class, failure.getCause().getClass());
@@ -170,32 +161,38 @@ class FaultTest extends ServerTest {
     @Test
     @Tag("soak")
     void keepAlivesStop_sessionIsLostBeforeKeysExpire() throws Exception {
-        try (var proxy = new TcpProxy(server.url());
-                var client = Store.connect(Settings.of(proxy.url()).withHedgeDelay(HEDGE_DELAY))) {
-            var states = new LinkedBlockingQueue<State>();
-            var session = client.session(Duration.ofSeconds(4));
-            session.onChange(states::add);
-            session.onChange(state -> {
-                throw new IllegalStateException("a failing listener must not affect the others");
-            });
-            var left = new LinkedBlockingQueue<State>();
-            session.onChange(left::add).close();
-            client.put(Op.put("f", "mine").withSession(session));
-            long begun = System.nanoTime();
-            while (System.nanoTime() - begun < TimeUnit.SECONDS.toNanos(6)) {
-                assertTrue(session.isAlive());
-                assertTrue(store.get("f").isPresent());
-                LockSupport.parkNanos(1_000_000);
+        Timeouts.doubling(Duration.ofSeconds(4), ttl -> {
+            try (var proxy = new TcpProxy(server.url());
+                    var client =
+                            Store.connect(ServerUnderTest.settings(proxy.url()).withHedgeDelay(HEDGE_DELAY))) {
+                var states = new LinkedBlockingQueue<State>();
+                var session = client.session(ttl);
+                session.onChange(states::add);
+                session.onChange(state -> {
+                    throw new IllegalStateException("a failing listener must not affect the others");
+                });
+                var left = new LinkedBlockingQueue<State>();
+                session.onChange(left::add).close();
+                if (!session.isAlive()) return false;
+                client.put(Op.put("f", "mine").withSession(session));
+                long begun = System.nanoTime();
+                while (System.nanoTime() - begun < ttl.toNanos() * 3 / 2) {
+                    assertTrue(store.get("f").isPresent() || !session.isAlive());
+                    LockSupport.parkNanos(1_000_000);
+                }
+                if (!session.isAlive() || !states.isEmpty()) return false;
+                proxy.pause();
+                while (store.get("f").isPresent()) LockSupport.parkNanos(1_000_000);
+                assertFalse(session.isAlive(), "the key expired before the session was lost");
+                var first = states.poll(60, TimeUnit.SECONDS);
+                proxy.resume();
+                if (first == State.LOST) return false; // the client has not run between the two states
+                assertEquals(State.SUSPENDED, first);
+                assertEquals(State.LOST, states.poll(60, TimeUnit.SECONDS));
+                assertTrue(left.isEmpty());
+                return true;
             }
-            assertTrue(states.isEmpty());
-            proxy.pause();
-            assertEquals(State.SUSPENDED, states.poll(60, TimeUnit.SECONDS));
-            assertEquals(State.LOST, states.poll(60, TimeUnit.SECONDS));
-            assertTrue(left.isEmpty());
-            assertTrue(store.get("f").isPresent(), "the key expired before the session was reported lost");
-            while (store.get("f").isPresent()) LockSupport.parkNanos(1_000_000);
-            proxy.resume();
-        }
+        });
     }
 
     @Test

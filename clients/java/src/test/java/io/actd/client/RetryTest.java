@@ -51,7 +51,6 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,15 +157,12 @@ class RetryTest {
     }
 
     @Test
-    @Tag("slow")
     void hintBeyondTheDeadline_failsAsNotWrittenWithoutAnotherAttempt() {
-        client.put("loads the classes", "");
         hint = "60000";
-        putErrors.add(status(EtcdError.TOO_MANY_REQUESTS));
-        try (var hurried = Store.connect(client.settings().withTimeout(Duration.ofSeconds(2)))) {
-            var failure = assertThrows(StoreUnavailableException.class, () -> hurried.put("a", ""));
-            assertTrue(failure.getMessage().endsWith("too many requests"), failure.getMessage());
-        }
+        Timeouts.assertUnavailable("too many requests", client.settings(), hurried -> {
+            putErrors.add(status(EtcdError.TOO_MANY_REQUESTS));
+            hurried.put("a", "");
+        });
     }
 
     @Test

@@ -2,9 +2,11 @@ package io.actd.client;
 
 import static io.actd.client.Keys.prefix;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TestCa;
 import java.nio.file.Files;
@@ -12,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,14 +47,8 @@ class SecurityTest {
 
     private static void assertFails(String text, Settings settings) {
         // An attempt on a busy host can time out, and a connection reset can overtake the TLS alert.
-        String message = "no connection";
-        for (long millis = 250; !message.contains(text) && millis < 30_000; millis *= 2) {
-            try (var store = Store.connect(settings.withTimeout(Duration.ofMillis(millis)))) {
-                message = assertThrows(StoreUnavailableException.class, () -> store.get("a"))
-                        .getMessage();
-            }
-        }
-        assertTrue(message.contains(text) && !message.contains("Pipeline"), message);
+        var message = Timeouts.assertUnavailable(text, settings, store -> store.get("a"));
+        assertFalse(message.contains("Pipeline"), message);
     }
 
     @ParameterizedTest
@@ -162,15 +159,21 @@ class SecurityTest {
         try (var server = target.start(dir, url, flags);
                 var bare = Store.connect(settings.withTls(tls));
                 var withoutCa = Store.connect(settings);
-                var store = Store.connect(settings.withTls(own).withTimeout(Duration.ofSeconds(8)))) {
+                var store = Store.connect(settings.withTls(own))) {
             assertThrows(StoreException.class, () -> bare.put("a", "1"));
             assertThrows(StoreException.class, () -> withoutCa.put("a", "1"));
             assertThrows(StoreException.class, () -> store.put("a", "1"));
             for (var file : new String[] {"crt", "key"})
                 Files.move(
                         dir.resolve("client." + file), dir.resolve("own." + file), StandardCopyOption.REPLACE_EXISTING);
-            store.put("a", "2");
-            assertTrue(store.get("a").isPresent());
+            Polling.await("the new certificate is used", Duration.ofMinutes(1), () -> {
+                try {
+                    store.put("a", "2");
+                    return store.get("a");
+                } catch (StoreException timedOut) {
+                    return Optional.empty();
+                }
+            });
         }
     }
 }

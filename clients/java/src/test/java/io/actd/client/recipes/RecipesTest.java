@@ -13,8 +13,8 @@ import io.actd.client.Op;
 import io.actd.client.ServerTest;
 import io.actd.client.ServerUnderTest;
 import io.actd.client.Session;
-import io.actd.client.Settings;
 import io.actd.client.Store;
+import io.actd.client.Timeouts;
 import io.actd.testkit.Etcd;
 import io.actd.testkit.TcpProxy;
 import java.time.Duration;
@@ -30,6 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -46,7 +47,7 @@ class RecipesTest extends ServerTest {
 
     @BeforeEach
     void open() {
-        session = store.session();
+        session = store.session(Duration.ofHours(1));
     }
 
     @AfterEach
@@ -92,15 +93,41 @@ class RecipesTest extends ServerTest {
         assertEquals(8, tokens.stream().distinct().count());
     }
 
+    private interface Expiry {
+        /** @param cutOff pauses the proxy, through which the client {@code away} keeps its session alive */
+        void check(TcpProxy proxy, Store away, Duration ttl, Session expiring, Runnable cutOff) throws Exception;
+    }
+
+    /** Repeats the test with a longer TTL if the session has expired before the test has cut it off. */
+    private void withExpiringSession(Expiry test) throws Exception {
+        Timeouts.doubling(Duration.ofSeconds(5), ttl -> {
+            try (var proxy = new TcpProxy(server.url());
+                    var away = Store.connect(ServerUnderTest.settings(proxy.url()))) {
+                var expiring = away.session(ttl);
+                var isCutOff = new AtomicBoolean();
+                try {
+                    test.check(proxy, away, ttl, expiring, () -> {
+                        assertTrue(expiring.isAlive());
+                        isCutOff.set(true);
+                        proxy.pause();
+                    });
+                    return true;
+                } catch (Exception | AssertionError e) {
+                    if (isCutOff.get() || expiring.isAlive()) throw e;
+                    return false;
+                }
+            }
+        });
+    }
+
     @Test
     @Tag("soak")
     void holderSessionExpires_guardedWriteFails() throws Exception {
-        try (var proxy = new TcpProxy(server.url());
-                var away = Store.connect(Settings.of(proxy.url()).withTimeout(Duration.ofSeconds(2)))) {
-            var old = new InterProcessMutex(away, away.session(Duration.ofSeconds(5)), "paused").acquire();
+        withExpiringSession((proxy, away, ttl, expiring, cutOff) -> {
+            var old = new InterProcessMutex(away, expiring, "paused").acquire();
             var guarded = away.when(old.stillHeld()).then(put("paused-value", "old"));
             assertTrue(guarded.commit().succeeded());
-            proxy.pause();
+            cutOff.run();
             try (var next = new InterProcessMutex(store, session, "paused").acquire()) {
                 assertFalse(old.isHeld());
                 assertTrue(next.token() > old.token());
@@ -109,21 +136,18 @@ class RecipesTest extends ServerTest {
                 assertFalse(guarded.idempotent().commit().succeeded());
                 assertEquals("new", store.get("paused-value").orElseThrow().asString());
             }
-        }
+        });
     }
 
     @Test
     @Tag("slow")
     void sessionExpires_everyRecipeFencesOldHolder() throws Exception {
-        var ttl = Duration.ofSeconds(7);
-        var queue = new DistributedQueue(store, session, "away-queue");
-        queue.put(Bytes.of(1));
-        try (var proxy = new TcpProxy(server.url());
-                var away = Store.connect(proxy.url());
-                var latch = new LeaderLatch(away, "away-latch", "old", ttl)) {
+        withExpiringSession((proxy, away, ttl, old, cutOff) -> {
+            var queue = new DistributedQueue(store, session, "away-queue");
+            queue.put(Bytes.of(1));
+            var latch = new LeaderLatch(away, "away-latch", "old", ttl.plusSeconds(2));
             latch.await();
             long token = latch.token().orElseThrow();
-            var old = away.session(ttl);
             var fences = List.of(
                     latch.stillLeader().orElseThrow(),
                     new InterProcessReadWriteLock(away, old, "away-rw")
@@ -143,8 +167,8 @@ class RecipesTest extends ServerTest {
                     new FutureTask<>(() -> new DistributedDoubleBarrier(away, old, "away-barrier", 2).enter(LONG)));
             assertTrue(barrier.enter(LONG));
 
-            proxy.pause();
-            try (var next = new LeaderLatch(store, "away-latch", "new", ttl)) {
+            cutOff.run();
+            try (var next = new LeaderLatch(store, "away-latch", "new", LONG)) {
                 next.await();
                 assertTrue(next.token().orElseThrow() > token);
                 assertFalse(latch.hasLeadership());
@@ -155,7 +179,8 @@ class RecipesTest extends ServerTest {
             assertTrue(barrier.leave(LONG));
             for (var fence : fences) assertFalse(store.when(fence).commit().succeeded());
             proxy.resume();
-        }
+            latch.close();
+        });
     }
 
     @Test
@@ -350,7 +375,7 @@ class RecipesTest extends ServerTest {
     void clientClosed_cacheIsStaleAndLeadershipIsLost() throws Exception {
         var other = Store.connect(ServerUnderTest.settings(server.url()));
         var cache = new TreeCache(other, prefix("closed/"));
-        var latch = new LeaderLatch(other, "closed-latch", "one", Duration.ofSeconds(5));
+        var latch = new LeaderLatch(other, "closed-latch", "one", Duration.ofHours(1));
         latch.await();
         assertTrue(cache.isCurrent());
         other.close();
