@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -39,13 +42,14 @@ public final class Bench implements Callable<Integer> {
 
     @Option(
             names = "--no-write",
-            description = "only print the results; implied by --baseline, --flag, --tls, and other than 1 or 3 members")
+            description =
+                    "only print the results; implied by --baseline (except with --sizes), --flag, --tls, and other than 1 or 3 members")
     private boolean noWrite;
 
     @Option(
             names = "--seconds",
             description =
-                    "of a round (default: 5; with --kubernetes 10, --fairness 6, --start 6 for idle and 25 for puts)")
+                    "of a round (default: 5; with --kubernetes 10, --fairness 6, --start 6 for idle and 25 for puts), or of the load of --large (default: 1800)")
     private Optional<Integer> secondsOption = Optional.empty();
 
     @Option(
@@ -94,8 +98,12 @@ public final class Bench implements Callable<Integer> {
                     "measure instead a modest client beside aggressors, on three members (needs Go). --only selects from none, small-puts, events, lists, watches, undo, connections, large-puts and leases. A full run rewrites its section in testing/bench/RESULTS.md")
     private boolean fairness;
 
-    @Option(names = "--servers", split = ",", description = "with --fairness: the servers to run (default: actd,etcd)")
-    private List<String> servers = List.of("actd", "etcd");
+    @Option(
+            names = "--servers",
+            split = ",",
+            description =
+                    "with --fairness, --sizes or --large: which of actd, etcd and baseline to run (default: actd, and except with --large the other one)")
+    private List<String> servers = List.of();
 
     @Option(
             names = "--managed",
@@ -116,30 +124,68 @@ public final class Bench implements Callable<Integer> {
                     "instead run three members of actd in cgroups under steady load (needs root); fails if one exits or its memory still grows at the end. Warm-up takes up to an hour, so use 120")
     private Optional<Integer> memoryMinutes = Optional.empty();
 
-    @Option(names = "--limit-mib", description = "with --memory: the limit of each cgroup (default: ${DEFAULT-VALUE})")
-    private int limitMib = 384;
+    @Option(
+            names = "--limit-mib",
+            description = "the limit of each cgroup (default: with --memory 384, with --large 2048)")
+    private Optional<Integer> limitMib = Optional.empty();
+
+    @Option(
+            names = "--sizes",
+            split = ",",
+            paramLabel = "KEYSxBYTES",
+            description =
+                    "measure instead one member with a store of each of these sizes, such as 1000000x2048, and add the results to docs/operations/sizing.md. --only selects rows")
+    private List<StoreSize> sizes = List.of();
+
+    @Option(
+            names = "--large",
+            arity = "0..1",
+            fallbackValue = "5000000x4096",
+            paramLabel = "KEYSxBYTES",
+            description =
+                    "instead run one member with a large store (default: ${FALLBACK-VALUE}) in a cgroup under load (needs root), with a kill, a new member, a snapshot and a restore; fails if a hash differs or a request fails")
+    private Optional<StoreSize> large = Optional.empty();
+
+    @Option(names = "--rate", description = "with --large: updates per second (default: ${DEFAULT-VALUE})")
+    private int rate = 200;
+
+    @Option(
+            names = "--compaction-seconds",
+            description = "with --large: the time between two compactions (default: ${DEFAULT-VALUE})")
+    private int compactionSeconds = 300;
+
+    @Option(names = "--dir", description = "where the members' data and logs are kept (default: ${DEFAULT-VALUE})")
+    private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
     private final PrintStream out = System.out;
 
     /** Runs the benchmark; see {@code --help}. */
     public static void main(String[] args) {
-        // Kills the load generators if the run is interrupted.
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(
-                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
-        System.exit(new CommandLine(new Bench()).execute(args));
+        var commandLine = new CommandLine(new Bench()).registerConverter(StoreSize.class, StoreSize::parse);
+        System.exit(commandLine.execute(args));
     }
 
     @Override
     public Integer call() throws Exception {
-        var workDir = Files.createTempDirectory("actd-bench");
+        if (!List.of("actd", other()).containsAll(servers)) {
+            System.err.println("--servers selects from actd and " + other());
+            return 2;
+        }
+        var workDir = Files.createTempDirectory(directory.toAbsolutePath(), "actd-bench");
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(workDir)));
+        if (large.isPresent()) return runLarge(large.get(), workDir) ? 0 : 1;
+        if (!sizes.isEmpty()) {
+            measureSizes(workDir);
+            return 0;
+        }
         if (memoryMinutes.isPresent())
-            return new MemoryBenchmark(memoryMinutes.get(), limitMib, out).run(actd, flags, workDir) ? 0 : 1;
+            return new MemoryBenchmark(memoryMinutes.get(), limitMib.orElse(384), out).run(actd, flags, workDir)
+                    ? 0
+                    : 1;
         ServerUnderTest.Starter startActd =
-                size -> new ServerUnderTest("actd", size, 23790, usesTls(), workDir).start(actd, flags);
+                size -> new ServerUnderTest("actd", size, usesTls(), workDir).start(actd, flags);
         ServerUnderTest.Starter startEtcd =
-                size -> new ServerUnderTest(baseline.isPresent() ? "baseline" : "etcd", size, 23890, usesTls(), workDir)
-                        .start(baseline.orElse(etcd), List.of());
+                size -> new ServerUnderTest(other(), size, usesTls(), workDir).start(baseline.orElse(etcd), List.of());
         if (kubernetes || start || restart || fairness) KubernetesBenchmark.buildGenerator();
         boolean hasSection = baseline.isEmpty() && flags.isEmpty() && !tls && (members == 1 || members == 3);
         var results = new ResultsFile(Path.of(""), hasSection && !noWrite);
@@ -165,6 +211,69 @@ public final class Bench implements Callable<Integer> {
         }
         results.print(out);
         return 0;
+    }
+
+    /** Kills the members and load generators, even if the run was interrupted, and deletes their data but not their logs. */
+    private static void cleanUp(Path workDir) {
+        var processes = ProcessHandle.current().descendants().toList();
+        processes.forEach(ProcessHandle::destroyForcibly);
+        processes.forEach(process ->
+                process.onExit().completeOnTimeout(process, 1, TimeUnit.MINUTES).join());
+        // The main thread may be deleting the same directories.
+        var remove = new ProcessBuilder("sh", "-c", "rm -rf \"$0\"/*/; rmdir \"$0\"", workDir.toString());
+        try {
+            remove.start().waitFor();
+        } catch (IOException | InterruptedException e) {
+            System.err.println("cannot clean up " + workDir + ": " + e);
+        }
+    }
+
+    /** The name of the server that actd is compared with. */
+    private String other() {
+        return baseline.isPresent() ? "baseline" : "etcd";
+    }
+
+    private boolean runs(String server) {
+        return servers.isEmpty() || servers.contains(server);
+    }
+
+    private String launcher(String server) {
+        return server.equals("actd") ? actd : baseline.orElse(etcd);
+    }
+
+    private List<String> flags(String server) {
+        return server.equals("actd") ? flags : List.of();
+    }
+
+    private boolean runLarge(StoreSize size, Path workDir) throws IOException {
+        var server = runs("actd") ? "actd" : other();
+        var settings = new LargeRun.Settings(
+                server,
+                launcher(server),
+                flags(server),
+                size,
+                Duration.ofSeconds(secondsOption.orElse(1800)),
+                Duration.ofSeconds(compactionSeconds),
+                rate,
+                limitMib.orElse(2048));
+        return new LargeRun(settings, workDir, out).run();
+    }
+
+    private void measureSizes(Path workDir) throws Exception {
+        var results = new StoreSizeResults(Path.of(""), flags.isEmpty() && !noWrite);
+        for (var size : sizes) {
+            for (var name : List.of("actd", other())) {
+                if (!runs(name)) continue;
+                var allFlags = new ArrayList<>(List.of(size.quotaFlag()));
+                allFlags.addAll(flags(name));
+                try (var server = new ServerUnderTest(name, 1, false, workDir)) {
+                    server.start(launcher(name), allFlags);
+                    new StoreSizeBenchmark(server, launcher(name), size, only, results).run();
+                }
+            }
+        }
+        out.print("\n" + results.tables(other()));
+        ServerUnderTest.delete(workDir);
     }
 
     /** The options, with these defaults. */
@@ -199,8 +308,8 @@ public final class Bench implements Callable<Integer> {
             throws IOException, InterruptedException {
         var benchmark = new FairnessBenchmark(warmUpOption.orElse(3), secondsOption.orElse(6), only);
         var report = new FairnessReport(
-                servers.contains("actd") ? benchmark.run(startActd) : FairnessBenchmark.Results.NONE,
-                servers.contains("etcd") ? benchmark.run(startEtcd) : FairnessBenchmark.Results.NONE);
+                runs("actd") ? benchmark.run(startActd) : FairnessBenchmark.Results.NONE,
+                runs(other()) ? benchmark.run(startEtcd) : FairnessBenchmark.Results.NONE);
         var section = String.format(
                 Locale.ROOT,
                 "\nMeasured on %s with %d cores. Each row is one run of %d s, after %d s of warm-up.\n\n%s\n",
@@ -214,7 +323,7 @@ public final class Bench implements Callable<Integer> {
     }
 
     private void measureManaged(Path workDir, ResultsFile results) throws Exception {
-        ServerUnderTest.Starter starter = size -> new ServerUnderTest("actd", size, 23790, false, workDir)
+        ServerUnderTest.Starter starter = size -> new ServerUnderTest("actd", size, false, workDir)
                 .startManaged(actd, flags, RepairBenchmark.GRACE_PERIOD);
         if (only.matcher("watchers").find()) {
             var benchmark =

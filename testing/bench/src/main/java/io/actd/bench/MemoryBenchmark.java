@@ -33,7 +33,7 @@ record MemoryBenchmark(int minutes, int limitMib, PrintStream out) {
         }
         var allFlags = new ArrayList<>(List.of("--auto-compaction-retention=5m"));
         allFlags.addAll(flags);
-        try (var cluster = new ServerUnderTest("actd", MEMBERS, 23990, false, workDir);
+        try (var cluster = new ServerUnderTest("actd", MEMBERS, false, workDir);
                 var load = new SteadyLoad(cluster.ports(ServerUnderTest.Members.ALL))) {
             cluster.start(index -> members.get(index).cgroup.command(launcher), allFlags);
             out.println("Each member has " + limitMib + " MiB. Their logs are in " + workDir + ".");

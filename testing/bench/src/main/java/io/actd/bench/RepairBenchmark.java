@@ -1,16 +1,13 @@
 package io.actd.bench;
 
-import com.google.protobuf.ByteString;
 import io.actd.protocol.api.ClusterGrpc;
-import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.MemberListRequest;
-import io.actd.protocol.api.TxnRequest;
 import io.actd.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 
 /** How long a managed cluster of five members takes, after the grace period, to replace a voter that was killed. */
@@ -20,10 +17,9 @@ record RepairBenchmark(ServerUnderTest cluster) {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final int VALUE_BYTES = 4096;
-    private static final int KEYS_PER_TXN = 128;
 
     /** Writes this many MiB of values, and kills three voters, each as soon as the previous one is replaced. */
-    Table run(int storeMib) {
+    Table run(int storeMib) throws InterruptedException, ExecutionException {
         fill(storeMib);
         double follower = secondsToReplace(votingFollower());
         double leader = secondsToReplace(cluster.leaderPort());
@@ -39,21 +35,10 @@ record RepairBenchmark(ServerUnderTest cluster) {
     }
 
     /** Returns when all members have applied the writes. The values are random, so that they do not compress. */
-    private void fill(int storeMib) {
-        var random = new Random(1);
-        var value = new byte[VALUE_BYTES];
+    private void fill(int storeMib) throws InterruptedException, ExecutionException {
         int leader = cluster.leaderPort();
-        for (long first = 0; first * VALUE_BYTES < (long) storeMib << 20; first += KEYS_PER_TXN) {
-            var txn = TxnRequest.newBuilder();
-            for (long n = first; n < first + KEYS_PER_TXN; n++) {
-                random.nextBytes(value);
-                txn.addSuccessBuilder()
-                        .getRequestPutBuilder()
-                        .setKey(Workloads.key("s", n))
-                        .setValue(ByteString.copyFrom(value));
-            }
-            ServerUnderTest.call(leader, KVGrpc.getTxnMethod(), txn.build());
-        }
+        var size = new StoreSize(storeMib * ((1 << 20) / VALUE_BYTES), VALUE_BYTES);
+        if (storeMib > 0) new Pods(size).write(leader, 1, failure -> System.err.println(failure.getMessage()));
         long index = ServerUnderTest.status(leader).getRaftIndex();
         awaitAll(
                 "the members have caught up",

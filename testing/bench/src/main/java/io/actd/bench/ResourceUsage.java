@@ -45,6 +45,16 @@ final class ResourceUsage {
         return largestMib("VmRSS:");
     }
 
+    /** Like {@link #residentMib}, without mapped files. */
+    long anonymousMib() throws IOException {
+        return largestMib("RssAnon:");
+    }
+
+    /** The most bytes that a member has caused to be written to the disk since its start. */
+    long writtenBytes() throws IOException {
+        return largest("io", "write_bytes:");
+    }
+
     /** Waits until the members together use at most a fifth of a core, or for five seconds. */
     void awaitIdle() throws IOException, InterruptedException {
         for (int attempt = 0; attempt < 20; attempt++) {
@@ -82,11 +92,15 @@ final class ResourceUsage {
     }
 
     private long largestMib(String field) throws IOException {
-        long kib = 0;
+        return largest("status", field) / 1024;
+    }
+
+    private long largest(String file, String field) throws IOException {
+        long largest = 0;
         for (var process : processes) {
-            for (var line : Files.readAllLines(process.resolve("status")))
-                if (line.startsWith(field)) kib = Math.max(kib, Long.parseLong(line.replaceAll("\\D", "")));
+            for (var line : Files.readAllLines(process.resolve(file)))
+                if (line.startsWith(field)) largest = Math.max(largest, Long.parseLong(line.replaceAll("\\D", "")));
         }
-        return kib / 1024;
+        return largest;
     }
 }

@@ -24,8 +24,13 @@ final class ResultsFile {
      * @param writes false to leave the files as they are
      */
     ResultsFile(Path root, boolean writes) {
+        this(root, "testing/bench/RESULTS.md", writes);
+    }
+
+    /** For another page with generated sections. */
+    ResultsFile(Path root, String page, boolean writes) {
         this.root = root;
-        this.file = root.resolve("testing/bench/RESULTS.md");
+        this.file = root.resolve(page);
         this.writes = writes;
     }
 

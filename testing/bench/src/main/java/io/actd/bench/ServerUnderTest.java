@@ -1,9 +1,16 @@
 package io.actd.bench;
 
+import static com.google.common.io.Files.fileTraverser;
+
+import com.google.common.collect.Streams;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.MemberAddRequest;
+import io.actd.protocol.api.MemberPromoteRequest;
+import io.actd.protocol.api.MemberRemoveRequest;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.testkit.ExternalMember;
@@ -11,47 +18,68 @@ import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** A server under test: one process or a cluster, with new data directories, on the loopback interface. */
 final class ServerUnderTest implements AutoCloseable {
     /** The number of voters with managed membership. */
     static final int VOTERS = 3;
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    /** Long enough for any operation on a large store. */
+    static final Duration TIMEOUT = Duration.ofMinutes(30);
+
+    /** {@code testing/bench/run} has built actd, and no launcher may build it again during a measurement. */
+    static final Map<String, String> ENVIRONMENT = Map.of("ACTD_NO_REBUILD", "1");
+
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
     final String name;
 
     /** Whether clients and peers use mutual TLS, which {@link #channel} does not support. */
     final boolean tls;
 
-    private final List<Integer> clientPorts;
+    private final List<Integer> clientPorts = new ArrayList<>();
+
+    /** By client port. */
+    private final Map<Integer, String> peerUrls = new HashMap<>();
+
     private final Path workDir;
     private final Path dataDir;
     private final List<ExternalMember> processes = new ArrayList<>();
+    private final List<String> commonFlags =
+            new ArrayList<>(List.of("--quota-backend-bytes=8000000000", "--log-level=error"));
     private long startMillis;
 
-    ServerUnderTest(String name, int members, int firstPort, boolean tls, Path workDir) throws IOException {
+    /** The ID of the member that {@link #addLearner} has added, or 0. */
+    private long addedId;
+
+    ServerUnderTest(String name, int members, boolean tls, Path workDir) throws IOException {
         this.name = name;
         this.tls = tls;
-        this.clientPorts = IntStream.range(0, members)
-                .mapToObj(i -> firstPort + 2 * i)
-                .collect(Collectors.toCollection(ArrayList::new));
+        for (int member = 0; member < members; member++) {
+            clientPorts.add(Ports.free());
+            peerUrls.put(clientPorts.getLast(), url(Ports.free()));
+        }
         this.workDir = workDir;
         this.dataDir = Files.createTempDirectory(workDir, name);
     }
@@ -64,26 +92,97 @@ final class ServerUnderTest implements AutoCloseable {
     /** Like {@link #start(String, List)}, with a command line for each member's index. */
     ServerUnderTest start(IntFunction<List<String>> command, List<String> flags)
             throws IOException, InterruptedException {
-        var cluster = clientPorts.stream()
-                .map(port -> name + port + "=" + url(port + 1))
-                .collect(Collectors.joining(","));
-        var common = new ArrayList<>(List.of("--quota-backend-bytes=8000000000", "--log-level=error"));
-        if (tls) common.addAll(Certificates.mutual(workDir));
+        commonFlags.addAll(flags);
+        if (tls) commonFlags.addAll(Certificates.mutual(workDir));
         else acceptsPut(clientPorts.getFirst()); // fails, but loads the client's classes before the measurement
         long startNanos = System.nanoTime();
-        for (int port : clientPorts) {
-            var member = MemberFlags.of(name + port, dataDir.resolve("data" + port), url(port), url(port + 1), cluster);
-            if (MemberFlags.isManaged(flags)) member.remove("initial-cluster");
-            var line = new ArrayList<>(command.apply(clientPorts.indexOf(port)));
-            line.addAll(common);
-            line.addAll(MemberFlags.arguments(member));
-            line.addAll(flags);
-            processes.add(new ExternalMember(line, Map.of(), workDir.resolve(name + port + ".log")));
-        }
+        for (int port : clientPorts) launch(command.apply(clientPorts.indexOf(port)), port, "new");
         for (int member = 0; member < processes.size(); member++) awaitServing(member);
         startMillis = (System.nanoTime() - startNanos) / 1_000_000;
         System.err.printf("%s serves after %d ms%s%n", name, startMillis, usesAotCache() ? ", with an AOT cache" : "");
         return this;
+    }
+
+    private void launch(List<String> command, int port, String clusterState) {
+        var member = memberFlags(port);
+        if (MemberFlags.isManaged(commonFlags)) member.remove("initial-cluster");
+        else member.put("initial-cluster-state", clusterState);
+        var line = new ArrayList<>(command);
+        line.addAll(MemberFlags.arguments(member));
+        line.addAll(commonFlags);
+        processes.add(new ExternalMember(line, ENVIRONMENT, workDir.resolve(name + port + ".log")));
+    }
+
+    private Map<String, String> memberFlags(int port) {
+        var cluster = clientPorts.stream()
+                .map(member -> name + member + "=" + peerUrl(member))
+                .collect(Collectors.joining(","));
+        return MemberFlags.of(name + port, dataDir.resolve("data" + port), url(port), peerUrl(port), cluster);
+    }
+
+    private String peerUrl(int port) {
+        return Objects.requireNonNull(peerUrls.get(port));
+    }
+
+    /** The arguments with which {@code snapshot restore} creates the first member's directory, before {@link #start}. */
+    List<String> restoreArguments() {
+        var flags = memberFlags(clientPorts.getFirst());
+        flags.keySet().retainAll(List.of("name", "data-dir", "initial-cluster", "initial-advertise-peer-urls"));
+        return MemberFlags.arguments(flags);
+    }
+
+    /** Adds a learner with an empty directory, and waits until it has applied all that the leader had at its start. */
+    void addLearner(List<String> command) {
+        int leader = leaderPort();
+        int port = Ports.free();
+        peerUrls.put(port, url(Ports.free()));
+        var request = MemberAddRequest.newBuilder().addPeerURLs(peerUrl(port)).setIsLearner(true);
+        addedId = call(leader, ClusterGrpc.getMemberAddMethod(), request.build())
+                .getMember()
+                .getID();
+        long index = status(leader).getRaftAppliedIndex();
+        clientPorts.add(port);
+        launch(command, port, "existing");
+        Polling.await("the learner catches up", TIMEOUT, RETRY_INTERVAL, () -> {
+            checkAlive();
+            try {
+                return Optional.of(port)
+                        .filter(Ports::isOpen)
+                        .filter(open -> status(port).getRaftAppliedIndex() >= index);
+            } catch (StatusRuntimeException notYet) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    void promoteAddedMember() {
+        var request = MemberPromoteRequest.newBuilder().setID(addedId).build();
+        retry("the promotion", () -> call(clientPorts.getFirst(), ClusterGrpc.getMemberPromoteMethod(), request));
+    }
+
+    /** Removes the member that {@link #addLearner} has added, if there is one, and deletes its directory. */
+    void removeAddedMember() throws IOException {
+        if (addedId == 0) return;
+        var request = MemberRemoveRequest.newBuilder().setID(addedId).build();
+        addedId = 0;
+        retry("the removal", () -> call(clientPorts.getFirst(), ClusterGrpc.getMemberRemoveMethod(), request));
+        int port = clientPorts.getLast();
+        kill(port);
+        delete(dataDir.resolve("data" + port));
+    }
+
+    /** Repeats a call that a cluster rejects until a new member is in sync. */
+    static <R> R retry(String description, Supplier<R> call) {
+        long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
+        return Polling.await(description, TIMEOUT, RETRY_INTERVAL, () -> {
+            try {
+                return Optional.of(call.get());
+            } catch (StatusRuntimeException e) {
+                // A status with a cause comes from the connection, and not from a running member.
+                if (e.getCause() != null || System.nanoTime() - deadline > 0) throw e;
+                return Optional.empty();
+            }
+        });
     }
 
     /** Like {@link #start}, with managed membership. */
@@ -91,7 +190,7 @@ final class ServerUnderTest implements AutoCloseable {
             throws IOException, InterruptedException {
         var all = new ArrayList<>(MemberFlags.managed(
                 clientPorts.stream().limit(VOTERS).map(port -> name + port).toList(),
-                clientPorts.stream().map(port -> url(port + 1)).toList(),
+                clientPorts.stream().map(this::peerUrl).toList(),
                 dataDir));
         all.add("--voter-grace-period=" + gracePeriod.toSeconds() + "s");
         all.addAll(flags);
@@ -116,15 +215,62 @@ final class ServerUnderTest implements AutoCloseable {
     /** Stops one member with SIGTERM, starts it again, and waits until it serves. */
     void restart(int member) {
         processes.get(member).terminate();
+        relaunch(member);
+    }
+
+    /** Kills one member with SIGKILL. */
+    void crash(int member) {
+        processes.get(member).kill9();
+    }
+
+    /** Starts a stopped member again, and waits until it serves. */
+    void relaunch(int member) {
         processes.get(member).relaunch();
         awaitServing(member);
     }
 
+    /** Throws if a member has exited. */
+    void checkAlive() {
+        for (var process : processes) {
+            if (!process.isAlive())
+                throw new IllegalStateException(
+                        name + " exited with " + process.awaitExit() + ", see " + process.logFile());
+        }
+    }
+
+    /** Drops the files of stopped members from the page cache, as a reboot does. Needs GNU dd. */
+    void evictFromPageCache() throws IOException, InterruptedException {
+        var script =
+                "find \"$0\" -type f | xargs -I{} dd of={} oflag=nocache conv=notrunc,fdatasync count=0 status=none";
+        if (new ProcessBuilder("sh", "-c", script, dataDir.toString())
+                        .inheritIO()
+                        .start()
+                        .waitFor()
+                != 0) throw new IOException("cannot evict " + dataDir + " from the page cache");
+    }
+
+    /** The length of all members' files. */
+    long diskBytes() {
+        return bytesBelow(dataDir);
+    }
+
+    /** The length of the files below a directory, which may change meanwhile. */
+    static long bytesBelow(Path directory) {
+        return Streams.stream(fileTraverser().breadthFirst(directory.toFile()))
+                .filter(File::isFile)
+                .mapToLong(File::length)
+                .sum();
+    }
+
+    /** Deletes a directory with its contents, if it exists. */
+    static void delete(Path directory) throws IOException {
+        if (Files.exists(directory)) MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+    }
+
     /** Waits until the member accepts a Put; with TLS, until its port is open. */
     private void awaitServing(int member) {
-        var process = processes.get(member);
-        Polling.await(name + " serves", TIMEOUT, Duration.ofMillis(5), () -> {
-            if (!process.isAlive()) throw new IllegalStateException(name + " exited, see " + process.logFile());
+        Polling.await(name + " serves", TIMEOUT, Duration.ofMillis(20), () -> {
+            checkAlive();
             return Optional.of(clientPorts.get(member)).filter(port -> Ports.isOpen(port) && (tls || acceptsPut(port)));
         });
     }
@@ -159,11 +305,21 @@ final class ServerUnderTest implements AutoCloseable {
     static <Q, R> R call(int port, MethodDescriptor<Q, R> method, Q request) {
         var channel = channel(port);
         try {
-            return ClientCalls.blockingUnaryCall(
-                    channel, method, CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT), request);
+            return call(channel, method, request);
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    static <Q, R> R call(Channel channel, MethodDescriptor<Q, R> method, Q request) {
+        return ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT), request);
+    }
+
+    /** The current revision, by a linearizable read. */
+    static long revision(int port) {
+        return call(port, KVGrpc.getRangeMethod(), Workloads.HOT_GET)
+                .getHeader()
+                .getRevision();
     }
 
     /** The client port of the current leader. Waits until there is one. */
@@ -237,6 +393,6 @@ final class ServerUnderTest implements AutoCloseable {
     @Override
     public void close() throws IOException {
         processes.forEach(ExternalMember::close);
-        MoreFiles.deleteRecursively(dataDir, RecursiveDeleteOption.ALLOW_INSECURE);
+        delete(dataDir);
     }
 }

@@ -1,0 +1,191 @@
+package io.actd.bench;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The figures of {@link StoreSizeBenchmark}. They accumulate in a CSV file, so that each size and server can be measured
+ * by itself. The tables and the chart are generated from that file after each figure.
+ */
+final class StoreSizeResults {
+    /** A row of the tables. */
+    enum Figure {
+        RESIDENT("resident memory, MiB"),
+        ANONYMOUS("memory without mapped files, MiB"),
+        HEAP_PER_KEY("heap per key, B"),
+        HEAP_PER_REVISION("heap per uncompacted revision, B"),
+        DISK("disk after the compaction, MiB"),
+        DEFRAGMENTED_DISK("disk after defragment, MiB"),
+        WRITTEN("bytes written per byte of data"),
+        FILL("fill, s"),
+        START("start after kill -9, s"),
+        LARGE_COMPACTION("compaction after overwriting half, s"),
+        SMALL_COMPACTION("compaction of 1 000 revisions, s"),
+        RANGE_STREAM("RangeStream of all keys, s"),
+        KEYS_ONLY("100 000 keys without values, s"),
+        PAGES("100 pages of 500 keys, s"),
+        HASH("HashKV, s"),
+        DEFRAGMENT("defragment, s"),
+        LEARNER("an empty learner catches up, s"),
+        DELETE("delete of all keys, s");
+
+        final String title;
+
+        Figure(String title) {
+            this.title = title;
+        }
+    }
+
+    private static final List<Figure> CHARTED = List.of(
+            Figure.RESIDENT,
+            Figure.ANONYMOUS,
+            Figure.DISK,
+            Figure.START,
+            Figure.LARGE_COMPACTION,
+            Figure.SMALL_COMPACTION,
+            Figure.RANGE_STREAM,
+            Figure.HASH,
+            Figure.LEARNER);
+    private static final String SLOWEST_PUT = "_SLOWEST_PUT";
+
+    private record Key(String server, StoreSize size, String figure) {}
+
+    private final Path root;
+    private final Path csv;
+    private final boolean writes;
+    private final Map<Key, Double> values = new HashMap<>();
+
+    /**
+     * @param root of the source tree
+     * @param writes false to neither read the earlier results nor change any file
+     */
+    StoreSizeResults(Path root, boolean writes) throws IOException {
+        this.root = root;
+        this.csv = root.resolve("testing/bench/store-sizes.csv");
+        this.writes = writes;
+        if (!writes || !Files.exists(csv)) return;
+        for (var line : Files.readAllLines(csv)) {
+            var cells = line.split(",", -1);
+            values.put(new Key(cells[0], StoreSize.parse(cells[1]), cells[2]), Double.parseDouble(cells[3]));
+        }
+    }
+
+    void add(String server, StoreSize size, Figure figure, double value) throws IOException {
+        System.err.printf("%s, %s: %s: %s%n", server, size.title(), figure.title, number(value));
+        put(new Key(server, size, figure.name()), value);
+    }
+
+    /** Adds the slowest Put of another client during the step that this figure times. */
+    void addSlowestPut(String server, StoreSize size, Figure figure, double millis) throws IOException {
+        System.err.printf("    slowest Put, ms: %s%n", number(millis));
+        put(new Key(server, size, figure.name() + SLOWEST_PUT), millis);
+    }
+
+    private void put(Key key, double value) throws IOException {
+        values.put(key, Double.parseDouble(number(value)));
+        if (!writes) return;
+        var lines = new ArrayList<String>();
+        values.forEach((k, v) -> lines.add(String.join(",", k.server, k.size.toString(), k.figure, number(v))));
+        Collections.sort(lines);
+        Files.write(csv, lines);
+        if (!sizes("baseline").isEmpty())
+            new ResultsFile(root, true).replace("store-sizes-baseline", "\n" + tables("baseline") + "\n");
+        if (sizes("actd", "etcd").isEmpty()) return;
+        var charts = Files.createDirectories(root.resolve("docs/benchmarks"));
+        Files.writeString(charts.resolve("store-sizes.svg"), chart());
+        var image = "![Memory, disk space and time against the size of the store](../benchmarks/store-sizes.svg)";
+        new ResultsFile(root, "docs/operations/sizing.md", true)
+                .replace("store-sizes", "\n" + image + "\n\n" + tables("etcd") + "\n");
+    }
+
+    /** Compares actd with etcd or with the baseline, in one column for each size. */
+    String tables(String other) {
+        var sizes = other.equals("etcd") ? sizes("actd", other) : sizes(other);
+        return "Each cell is actd / " + other + " = **ratio**.\n\n"
+                + table("keys × value", "", other, sizes).markdown() + "\n"
+                + table("slowest Put of another client, ms", SLOWEST_PUT, other, sizes)
+                        .markdown();
+    }
+
+    private Table table(String corner, String suffix, String other, List<StoreSize> sizes) {
+        var rows = new ArrayList<List<String>>();
+        for (var figure : Figure.values()) {
+            var cells = sizes.stream()
+                    .map(size -> cell(other, size, figure.name() + suffix))
+                    .toList();
+            var title = suffix.isEmpty() ? figure.title : figure.title.replace(", s", "");
+            if (cells.stream().anyMatch(cell -> !cell.isEmpty())) rows.add(row(title, cells.stream()));
+        }
+        return new Table(row(corner, sizes.stream().map(StoreSize::title)), rows);
+    }
+
+    private static List<String> row(String first, Stream<String> others) {
+        return Stream.concat(Stream.of(first), others).toList();
+    }
+
+    private String cell(String other, StoreSize size, String figure) {
+        var ours = values.get(new Key("actd", size, figure));
+        var theirs = values.get(new Key(other, size, figure));
+        if (ours == null) return theirs == null ? "" : "– / " + number(theirs);
+        if (theirs == null) return number(ours) + " / –";
+        return number(ours) + " / " + number(theirs) + (theirs == 0 ? "" : " = **" + round(ours / theirs, 2) + "**");
+    }
+
+    /** Stores with different lengths of values do not lie on one line, so this draws those with the most common length. */
+    private String chart() {
+        var sizes = sizes("actd", "etcd");
+        var counts = sizes.stream().collect(groupingBy(StoreSize::valueBytes, TreeMap::new, counting()));
+        int valueBytes =
+                Collections.max(counts.entrySet(), Map.Entry.comparingByValue()).getKey();
+        var drawn =
+                sizes.stream().filter(size -> size.valueBytes() == valueBytes).toList();
+        var panels = CHARTED.stream()
+                .map(figure -> new Chart.Panel(figure.title, line("actd", drawn, figure), line("etcd", drawn, figure)))
+                .filter(panel -> !panel.actd().isEmpty() || !panel.etcd().isEmpty());
+        return Chart.lines("GB of values of " + drawn.getFirst().valueTitle(), panels.toList());
+    }
+
+    private List<Chart.Point> line(String server, List<StoreSize> sizes, Figure figure) {
+        var points = new ArrayList<Chart.Point>();
+        for (var size : sizes) {
+            var value = values.get(new Key(server, size, figure.name()));
+            if (value != null) points.add(new Chart.Point(size.dataBytes() / 1e9, value));
+        }
+        return points;
+    }
+
+    private List<StoreSize> sizes(String... servers) {
+        return values.keySet().stream()
+                .filter(key -> Arrays.asList(servers).contains(key.server))
+                .map(Key::size)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static String number(double value) {
+        return round(value, 3);
+    }
+
+    /** Writes a number with at most this many significant digits. */
+    static String round(double value, int digits) {
+        return BigDecimal.valueOf(value)
+                .round(new MathContext(digits))
+                .stripTrailingZeros()
+                .toPlainString();
+    }
+}
