@@ -346,7 +346,8 @@ final class Running implements StartState {
     public String notReadyReason() {
         var member = member();
         if (ready) return "";
-        if (member == null || !member.caughtUp()) return STARTING;
+        if (member == null) return "the member is loading its store";
+        if (!member.caughtUp()) return "the member has not caught up with its cluster yet";
         return isReachable(member)
                 ? "the cluster has fewer voters than wanted, and this member has not been promoted yet"
                 : unreachable(member);

@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
 public final class ConfigValidator {
     private static final Logger log = LoggerFactory.getLogger(ConfigValidator.class);
     private static final long MAX_ELECTION_MILLIS = 50_000;
-    private static final long BIG_QUOTA_BYTES = 8L << 30;
     private static final long BIG_REQUEST_BYTES = 10L << 20;
 
     private final FlagValues settings;
@@ -322,13 +321,6 @@ public final class ConfigValidator {
                     .addKeyValue("bcrypt-cost", cost)
                     .addKeyValue("default", 10)
                     .log("Use default bcrypt cost because the invalid bcrypt cost");
-        }
-        var quota = settings.number("quota-backend-bytes");
-        if (quota > BIG_QUOTA_BYTES) {
-            log.atWarn()
-                    .addKeyValue("quota-size-bytes", quota)
-                    .addKeyValue("quota-maximum-size-bytes", BIG_QUOTA_BYTES)
-                    .log("quota exceeds the maximum value");
         }
         var request = settings.number("max-request-bytes");
         if (request > BIG_REQUEST_BYTES) {

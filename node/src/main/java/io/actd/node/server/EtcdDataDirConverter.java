@@ -7,6 +7,7 @@ import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Platform;
+import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.persistence.wal.CorruptWalException;
@@ -61,24 +62,46 @@ final class EtcdDataDirConverter {
         this.walDir = config.walDir().toAbsolutePath().normalize();
     }
 
-    /** Converts the directory if it is etcd's, or finishes an interrupted conversion. Blocking I/O. */
-    void convertIfNeeded() throws StartupException {
+    /**
+     * Rejects a directory that cannot be converted, and finishes a conversion that was interrupted between its renames.
+     * Afterwards the WAL has the member's IDs, whether or not it is converted yet. Takes little time.
+     */
+    void prepare() throws StartupException {
         try {
-            if (Files.isRegularFile(member.resolve("snap/db"))) convert();
+            if (isEtcd()) readRestoredWal();
             else if (!disk.exists(member) && disk.exists(sibling(member, COMPLETE))) install();
         } catch (IOException | UncheckedIOException | CorruptWalException e) {
-            throw new StartupException(
-                    "cannot convert etcd's data directory \"" + config.dataDir() + "\": " + StartupException.reason(e),
-                    e);
+            throw failure(e);
         }
     }
 
-    private void convert() throws IOException, StartupException {
-        var wal = Wal.exists(disk, walDir) ? Wal.read(disk, walDir) : null;
-        if (wal == null || !isUnusedRestore(wal)) {
-            throw new StartupException("data directory \"" + config.dataDir() + "\" belongs to etcd: actdutl import \""
-                    + config.dataDir() + "\" --data-dir NEW converts it for actd");
+    /** Converts the directory if it is etcd's. This copies the whole store, which may take minutes. */
+    void convertIfNeeded() throws StartupException {
+        try {
+            if (isEtcd()) convert(readRestoredWal());
+        } catch (IOException | UncheckedIOException | CorruptWalException e) {
+            throw failure(e);
         }
+    }
+
+    private boolean isEtcd() {
+        return Files.isRegularFile(member.resolve("snap/db"));
+    }
+
+    private StartupException failure(Exception cause) {
+        return new StartupException(
+                "cannot convert etcd's data directory \"" + config.dataDir() + "\": " + StartupException.reason(cause),
+                cause);
+    }
+
+    private WalRecovery readRestoredWal() throws StartupException {
+        var wal = Wal.exists(disk, walDir) ? Wal.read(disk, walDir) : null;
+        if (wal != null && isUnusedRestore(wal)) return wal;
+        throw new StartupException("data directory \"" + config.dataDir() + "\" belongs to etcd: actdutl import \""
+                + config.dataDir() + "\" --data-dir NEW converts it for actd");
+    }
+
+    private void convert(WalRecovery wal) throws IOException {
         // A restored WAL has one segment. etcd and actd lock it while they use the directory.
         var segment = walDir.resolve(disk.list(walDir).stream()
                 .filter(name -> name.endsWith(".wal"))
@@ -127,9 +150,11 @@ final class EtcdDataDirConverter {
                 var store = new StoreBuilder(environment, part.resolve("snap"), config.backend())) {
             var buckets = NamedBucket.all(Extensions.state());
             var records = BoltSnapshot.withFeatureLevel(etcd, buckets, store::put);
+            var progress = environment.startProgress("converting the data directory", Unit.BYTES, etcd.sizeBytes());
             for (var bucket : buckets) {
                 etcd.read(bucket.name(), (key, value) -> {
                     records.put(bucket.bucket(), key, value);
+                    progress.add(key.length + value.length);
                     if (bucket.content() == NamedBucket.Content.DATA)
                         data.putBytes(key).putBytes(value);
                 });

@@ -85,6 +85,7 @@ public final class Node {
     private final NodeRestarter restarter;
 
     private volatile boolean stopping;
+    private volatile @Nullable String lastProgress;
 
     private volatile @Nullable RequestProcessor processor;
 
@@ -96,7 +97,8 @@ public final class Node {
         this.config = config;
         this.host = host;
         this.shutdownThread = shutdownThread;
-        this.environment = new Environment(clock, new SystemDisk(), random, failpoints, MemoryBudgets.ofProcess());
+        this.environment = new Environment(
+                clock, new SystemDisk(), random, failpoints, MemoryBudgets.ofProcess(), this::onProgress);
         shutdownThread.onClose(MemoryBudgets::leaveProcess);
         this.metrics = new NodeMetrics(config);
         shutdownThread.onClose(metrics::close);
@@ -140,6 +142,17 @@ public final class Node {
         var member = opened.getNow(null);
         if (member != null) member.listener().onEvent(new MemberEvent.OtherIncarnationSeen(peerUrls));
         start.onContacted(peerUrls);
+    }
+
+    private void onProgress(String line) {
+        log.info(line);
+        lastProgress = line;
+    }
+
+    /** Returns why the member has not opened its store yet. */
+    private String waitReason() {
+        var progress = lastProgress;
+        return progress == null ? start.notReadyReason() : progress;
     }
 
     private CompletionStage<Boolean> isReady() {
@@ -237,8 +250,9 @@ public final class Node {
             throws StartupException {
         try {
             watchSystem();
+            listeners.openMetrics(this::waitReason); // before anything slow, so that liveness probes pass
+            new EtcdDataDirConverter(config, environment).convertIfNeeded();
             beginStartProtocol(mode);
-            listeners.openMetrics(start::notReadyReason);
             listeners.openManagement(cluster);
             var memberConfig = mode instanceof StartMode.Restart(var wal)
                     ? config.restarted(wal.memberId(), wal.clusterId())

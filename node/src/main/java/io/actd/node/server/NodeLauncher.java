@@ -10,7 +10,6 @@ import io.actd.node.flag.ConfigException;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.wal.WalMetadata;
@@ -97,7 +96,8 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         checkPorts(given.urls());
         DataDir.prepare(given.dataDir());
         DataDir.claim(given.dataDir(), shutdownThread);
-        new EtcdDataDirConverter(given, conversionEnvironment()).convertIfNeeded();
+        var environment = new Environment(host.clock(), new SystemDisk(), new SplittableRandom(), failpoints);
+        new EtcdDataDirConverter(given, environment).prepare();
         Optional<WalMetadata> wal = wanted instanceof StartMode.Rejoin
                 ? Optional.empty()
                 : DataDir.readWalMetadata(new SystemDisk(), given.walDir());
@@ -140,11 +140,6 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         } catch (BadValueException e) {
             throw new StartupException("cannot rejoin " + existing.initialCluster() + ": " + e.getMessage(), e);
         }
-    }
-
-    private Environment conversionEnvironment() {
-        var budgets = MemoryBudgets.ofHeap(Runtime.getRuntime().maxMemory());
-        return new Environment(host.clock(), new SystemDisk(), new SplittableRandom(), failpoints, budgets);
     }
 
     private static Optional<MarkerFile.Members> supersededMarker(NodeConfig config) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.actd.node.Actd;
 import io.actd.node.config.NodeConfig;
+import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.DiskIdentity;
@@ -22,6 +23,7 @@ import io.actd.testkit.OldEtcd;
 import io.actd.testkit.Ports;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.net.URI;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +34,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -117,6 +120,54 @@ class EtcdDataDirConverterTest {
         assertEquals(SNAPSHOT_REVISION + 1001, startAndPut(flags));
         assertEquals(SNAPSHOT_REVISION + 1002, startAndPut(flags));
         assertArrayEquals(original, Files.readAllBytes(dir.resolve("m1/member.etcd/snap/db")));
+    }
+
+    @Test
+    void slowConversion_isAliveAndReportsItsProgress() throws Exception {
+        var flags = member("m1");
+        var metrics = "http://127.0.0.1:" + Ports.free();
+        flags.put("listen-metrics-urls", metrics);
+        restore(flags);
+        var responses = new ArrayList<HttpResponse<String>>();
+        var failpoints = new Failpoints();
+        failpoints.arm("convert-before-complete", name -> {
+            for (var path : List.of("/livez", "/readyz")) responses.add(ReadinessTest.get(metrics + path));
+            throw new IllegalStateException(name);
+        });
+        assertThrows(
+                IllegalStateException.class, () -> Node.start(NodeConfig.parse(flags), failpoints, new SlowHost()));
+        assertEquals(200, responses.getFirst().statusCode());
+        assertEquals(503, responses.getLast().statusCode());
+        var reason = responses.getLast().body();
+        assertTrue(reason.matches("(?s).*converting the data directory: .* %, .* left.*"), reason);
+    }
+
+    /** A host on which ten seconds pass between any two looks at the clock. */
+    private static final class SlowHost implements HostProcess, Clock {
+        private final AtomicLong nanos = new AtomicLong();
+
+        @Override
+        public Clock clock() {
+            return this;
+        }
+
+        @Override
+        public long nanoTime() {
+            return nanos.addAndGet(TimeUnit.SECONDS.toNanos(10));
+        }
+
+        @Override
+        public long epochMillis() {
+            return Clock.system().epochMillis();
+        }
+
+        @Override
+        public void schedule(Duration delay, Runnable task) {
+            Clock.system().schedule(delay, task);
+        }
+
+        @Override
+        public void onExit(NodeExit exit, String reason) {}
     }
 
     /** etcd#20967: the store still lists the member that saved the snapshot, which has three puts. */

@@ -75,7 +75,7 @@ class ReadinessTest {
         return allChecks().stream().filter(url -> get(url).statusCode() == 200).toList();
     }
 
-    private static HttpResponse<String> get(String url) {
+    static HttpResponse<String> get(String url) {
         var request = HttpRequest.newBuilder(URI.create(url)).build();
         try (var http = HttpClient.newHttpClient()) {
             return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();

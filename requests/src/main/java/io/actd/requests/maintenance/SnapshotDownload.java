@@ -3,7 +3,10 @@ package io.actd.requests.maintenance;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.member.MemberApi;
+import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.ProgressReporter;
+import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.SnapshotRequest;
@@ -24,12 +27,16 @@ import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Streams the store as an etcd snapshot file (spec MT-13). The snapshot contains everything applied before the call. It does not
  * block writes, Raft or other reads: it reads one flushed state as bulk work.
  */
 public record SnapshotDownload(SnapshotRequest request) implements StreamOperation {
+    private static final Logger log = LoggerFactory.getLogger(SnapshotDownload.class);
+
     /** Chunks read per task, to limit thread handoffs. */
     private static final int CHUNKS_PER_TASK = 8;
     /** Covers the chunks, their messages, and the page of records that is being written. */
@@ -67,28 +74,34 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
         var flushed = new CompletableFuture<Done>();
         member.afterFlush(() -> flushed.complete(Done.getInstance()));
         var reads = call.executor(Work.CHUNK);
-        return PullSource.of(() -> flushed.thenApplyAsync(done -> cursor(member), call.executor(Work.SCAN)), reads)
+        return PullSource.of(
+                        () -> flushed.thenApplyAsync(
+                                done -> cursor(member, call.state().clock()), call.executor(Work.SCAN)),
+                        reads)
                 .mapConcat(chunks -> chunks);
     }
 
-    private static PullSource.Cursor<List<ResponseBody>> cursor(MemberApi member) {
+    private static PullSource.Cursor<List<ResponseBody>> cursor(MemberApi member, Clock clock) {
         var version = Objects.requireNonNullElse(member.state().members().storageVersion(), "");
         var snapshot = BoltSnapshot.of(member.state());
+        var progress = new ProgressReporter(
+                clock, "sending a snapshot to a client", Unit.BYTES, snapshot.sizeBytes(), log::info);
         // Closing waits for a task that is still reading.
         return new PullSource.Cursor<>(
                 () -> {
-                    var chunks = next(snapshot, version);
+                    var chunks = next(snapshot, version, progress);
                     if (chunks == null) member.listener().onEvent(new MemberEvent.SnapshotDownloaded());
                     return chunks;
                 },
                 () -> member.blockingExecutor().execute(snapshot::close));
     }
 
-    private static @Nullable List<ResponseBody> next(BoltSnapshot snapshot, String version) {
+    private static @Nullable List<ResponseBody> next(BoltSnapshot snapshot, String version, ProgressReporter progress) {
         var chunks = new ArrayList<ResponseBody>();
         while (chunks.size() < CHUNKS_PER_TASK) {
             var part = snapshot.next();
             if (part == null) break;
+            progress.add(part.bytes().length);
             chunks.add(ResponseBody.of(SnapshotResponse.newBuilder()
                     .setRemainingBytes(part.remainingBytes())
                     .setBlob(UnsafeByteOperations.unsafeWrap(part.bytes()))
