@@ -30,10 +30,13 @@ run() {
 
     # Short commands exit before C2 would pay off.
     jit=-XX:TieredStopAtLevel=1
-    case " $* " in *" snapshot "* | *" backup "* | *" import "* | *" export "*) jit= ;; esac
+    case " $* " in *" snapshot "* | *" backup "* | *" import "* | *" export "* | *" --backup"*) jit= ;; esac
+
+    # Restoring a backup needs as much heap as a member. On a large host, the AOT cache still needs compressed references.
+    heap="-XX:+UseSerialGC -XX:MaxRAMPercentage=50 -XX:+UseCompressedOops"
 
     # shellcheck disable=SC2086
-    exec "$jdk/bin/java" $quiet --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC $jit \
+    exec "$jdk/bin/java" $quiet --enable-native-access=ALL-UNNAMED $heap $jit \
         -Dlibrary.leveldbjni.path="$native" -Djava.library.path="$native" \
         $terminal ${cache:+"$cache"} ${ACTD_JAVA_OPTS-} -cp "${jars#:}" "$main" "$@"
 }

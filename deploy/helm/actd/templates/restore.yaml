@@ -16,10 +16,9 @@
         - --initial-advertise-peer-urls={{ $peerUrl }}
         - --initial-cluster-token={{ include "actd.id" . }}
         {{- with .Values.restore.extraArgs }}{{ toYaml . | nindent 8 }}{{ end }}
-      env:
-        # As much heap as a member has.
-        - {name: JDK_JAVA_OPTIONS, value: "-XX:MaxRAMPercentage=50"}
-        {{- with .Values.backup.env }}{{ toYaml . | nindent 8 }}{{ end }}
+      {{- with .Values.backup.env }}
+      env: {{- toYaml . | nindent 8 }}
+      {{- end }}
       {{- with .Values.backup.envFrom }}
       envFrom: {{- toYaml . | nindent 8 }}
       {{- end }}

@@ -253,7 +253,17 @@ public final class Actdctl extends CommandGroup {
     }
 
     Duration timeout() {
-        return GoText.duration("command-timeout", commandTimeout == null ? "5s" : commandTimeout);
+        return timeoutOr(Duration.ofSeconds(5));
+    }
+
+    /** Returns the timeout of a request that visits all keys or records, of which a store may have many millions. */
+    Duration scanTimeout() {
+        return timeoutOr(Duration.ofMinutes(5));
+    }
+
+    /** Returns the value of {@code --command-timeout}, or the default of a command if it is not set. */
+    Duration timeoutOr(Duration unset) {
+        return commandTimeout == null ? unset : GoText.duration("command-timeout", commandTimeout);
     }
 
     /** Fails if a file is missing, even if the endpoints need no certificates. */

@@ -139,18 +139,19 @@ final class BackupSnapshotter {
             BackupRecorder.currentHeader(client); // so that the snapshot includes all files that ended before its time
             SnapshotCommands.Save.save(client, part, CHUNK_TIMEOUT.toNanos());
             long revision = SnapshotVerifier.revision(part);
-            return new Download(to, time, revision, hash(client, revision));
+            return new Download(to, time, revision, hash(revision));
         } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(part);
             throw e;
         }
     }
 
-    private static @Nullable HashKVResponse hash(RpcClient client, long revision) {
-        try {
+    /** Logs in again, because a token may have expired while a large snapshot was saved. */
+    private @Nullable HashKVResponse hash(long revision) {
+        try (var client = new RpcClient(settings)) {
             var request = HashKVRequest.newBuilder().setRevision(revision).build();
             return client.call(MaintenanceGrpc.getHashKVMethod(), request, HASH_TIMEOUT);
-        } catch (RpcException e) {
+        } catch (RpcException | RpcClient.AuthenticationException e) {
             return null;
         }
     }

@@ -64,8 +64,7 @@ final class DrainCommand extends ClientCommand {
     }
 
     private void awaitRemoval(String name, RpcClient.Settings first) throws InterruptedException {
-        long deadline =
-                System.nanoTime() + (flags().commandTimeout == null ? DEFAULT_TIMEOUT : flags().timeout()).toNanos();
+        long deadline = System.nanoTime() + flags().timeoutOr(DEFAULT_TIMEOUT).toNanos();
         for (var settings = first; ; settings = settings.rotated()) {
             try (var client = new RpcClient(settings)) {
                 while (!hasLeft(name, ClusterCommands.status(client))) sleep(name, deadline);

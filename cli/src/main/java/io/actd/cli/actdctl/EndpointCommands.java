@@ -15,6 +15,7 @@ import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -106,14 +107,14 @@ final class EndpointCommands extends CommandGroup {
 
         abstract void fields(String endpoint, R response);
 
-        final <Q> int report(String subject, MethodDescriptor<Q, R> method, Q request, Table table) {
+        final <Q> int report(String subject, MethodDescriptor<Q, R> method, Q request, Duration timeout, Table table) {
             requireFormat("simple", "json", "fields", "table");
             var json = new ArrayList<GoJson>();
             var jsonName = Objects.requireNonNull(method.getBareMethodName());
             int status = 0;
             for (var server : servers()) {
                 try (var client = server.client()) {
-                    var response = client.call(method, request);
+                    var response = client.call(method, request, timeout);
                     switch (format()) {
                         case "simple" -> println(String.join(", ", cells(server.name(), response)));
                         case "json" ->
@@ -154,7 +155,12 @@ final class EndpointCommands extends CommandGroup {
                     "Errors",
                     "Downgrade Target Version",
                     "Downgrade Enabled");
-            return report("status", MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), table);
+            return report(
+                    "status",
+                    MaintenanceGrpc.getStatusMethod(),
+                    StatusRequest.getDefaultInstance(),
+                    flags().timeout(),
+                    table);
         }
 
         @Override
@@ -213,7 +219,7 @@ final class EndpointCommands extends CommandGroup {
         int run() {
             var request = HashKVRequest.newBuilder().setRevision(revision).build();
             var table = new Table("Endpoint", "Hash", "Hash Revision");
-            return report("hash", MaintenanceGrpc.getHashKVMethod(), request, table);
+            return report("hash", MaintenanceGrpc.getHashKVMethod(), request, flags().scanTimeout(), table);
         }
 
         @Override

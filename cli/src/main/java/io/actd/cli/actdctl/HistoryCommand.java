@@ -123,7 +123,7 @@ final class HistoryCommand extends ClientCommand {
         var progress = WatchRequest.newBuilder()
                 .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                 .build();
-        var timeout = flags().commandTimeout == null ? DEFAULT_WATCH_TIMEOUT : flags().timeout();
+        var timeout = flags().timeoutOr(DEFAULT_WATCH_TIMEOUT);
         long started = System.nanoTime();
         var found = new TreeSet<Long>();
         try (var stream = client().stream(WatchGrpc.getWatchMethod())) {

@@ -19,7 +19,11 @@ import picocli.CommandLine.Option;
 final class QuotaCommands extends CommandGroup {
     private static int set(ClientCommand command, QuotaSetRequest.Builder request, String done) {
         command.requireFormat("simple", "json", "protobuf", "fields");
-        var response = command.call(ExtensionGrpc.getQuotaSetMethod(), request.build());
+        var response = command.client()
+                .call(
+                        ExtensionGrpc.getQuotaSetMethod(),
+                        request.build(),
+                        command.flags().scanTimeout());
         var target = request.hasRoleQuota()
                 ? "role " + GoText.quote(request.getRoleQuota().getRole())
                 : GoText.quote(request.getQuota().getPrefix());

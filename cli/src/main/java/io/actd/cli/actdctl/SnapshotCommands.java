@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -32,6 +33,7 @@ final class SnapshotCommands extends CommandGroup {
             footer = {"", "Example:", "  actdctl --endpoints 10.0.0.1:2379 snapshot save backup.db"})
     static final class Save extends ClientCommand {
         private static final int NOT_SAVED = 5;
+        private static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
 
         @Override
         int run() {
@@ -44,12 +46,7 @@ final class SnapshotCommands extends CommandGroup {
             var file = Path.of(args.getFirst()).toAbsolutePath();
             var part = file.resolveSibling(file.getFileName() + ".part");
             try {
-                var version = save(
-                        client(),
-                        part,
-                        flags().commandTimeout == null
-                                ? Long.MAX_VALUE
-                                : flags().timeout().toNanos());
+                var version = save(client(), part, flags().timeoutOr(NO_TIMEOUT).toNanos());
                 Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
                 try (var directory = FileChannel.open(file.resolveSibling("."))) {
                     directory.force(true);

@@ -137,7 +137,7 @@ final class TopCommand extends ClientCommand {
         var order = once ? UsageRequest.Order.LIVE_BYTES : UsageRequest.Order.WRITES;
         while (!hasQuit()) {
             long startNanos = System.nanoTime();
-            printReport(UsageReport.read(client, prefix, depth, rows, order));
+            printReport(UsageReport.read(client, prefix, depth, rows, order, flags().scanTimeout()));
             if (once) return;
             TimeUnit.NANOSECONDS.sleep(Math.max(everyNanos, IDLE_PER_BUSY_TIME * (System.nanoTime() - startNanos)));
         }

@@ -131,7 +131,7 @@ final class UndoCommand extends ClientCommand {
     }
 
     private UndoResponse undo(UndoRequest request) {
-        var timeout = flags().commandTimeout == null ? DEFAULT_TIMEOUT : flags().timeout();
+        var timeout = flags().timeoutOr(DEFAULT_TIMEOUT);
         return client().call(ExtensionGrpc.getUndoMethod(), request, timeout);
     }
 

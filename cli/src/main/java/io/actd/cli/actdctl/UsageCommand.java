@@ -45,7 +45,7 @@ final class UsageCommand extends ClientCommand {
                 .setOrder(order())
                 .setLimit(limit)
                 .setHotKeys(hotKeys);
-        var response = call(ExtensionGrpc.getUsageMethod(), request.build());
+        var response = client().call(ExtensionGrpc.getUsageMethod(), request.build(), flags().scanTimeout());
         return printFormatted(response, () -> printReport(response), null);
     }
 

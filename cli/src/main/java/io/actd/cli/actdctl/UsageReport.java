@@ -5,6 +5,7 @@ import io.actd.node.rpc.RpcClient;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.PrefixUsage;
 import io.actd.protocol.extension.UsageRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,12 +29,14 @@ record UsageReport(long revision, PrefixUsage total, List<PrefixUsage> rows) {
      * @param depth the number of further {@code /}-terminated segments per row
      * @param width at each level, only this many prefixes are split further
      * @param order {@code WRITES} or {@code LIVE_BYTES}
+     * @param timeout for each call
      */
-    static UsageReport read(RpcClient client, ByteString prefix, int depth, int width, UsageRequest.Order order) {
+    static UsageReport read(
+            RpcClient client, ByteString prefix, int depth, int width, UsageRequest.Order order, Duration timeout) {
         var request = UsageRequest.newBuilder().setOrder(order).setLimit(Math.max(width, MAX_CHILDREN));
         var comparator = order == UsageRequest.Order.WRITES ? BUSIEST : LARGEST;
         var root = client.call(
-                ExtensionGrpc.getUsageMethod(), request.setPrefix(prefix).build());
+                ExtensionGrpc.getUsageMethod(), request.setPrefix(prefix).build(), timeout);
         var rows = new ArrayList<PrefixUsage>();
         List<PrefixUsage> level = new ArrayList<>(List.of(root.getTotal()));
         for (int segments = 0; segments < depth && !level.isEmpty(); segments++) {
@@ -49,7 +52,8 @@ record UsageReport(long revision, PrefixUsage total, List<PrefixUsage> rows) {
                         ? root
                         : client.call(
                                 ExtensionGrpc.getUsageMethod(),
-                                request.setPrefix(parent.getPrefix()).build());
+                                request.setPrefix(parent.getPrefix()).build(),
+                                timeout);
                 var branches = response.getChildrenList().stream()
                         .filter(child -> child.getPrefix().endsWith(SLASH)
                                 && !child.getPrefix().equals(parent.getPrefix()))

@@ -23,7 +23,7 @@ public final class BackupState {
      * @throws IOException or {@link io.actd.cli.common.CommandException} if a file is missing or corrupt
      */
     public static <T> T read(RestorePoint point, Function<State, T> read) throws IOException {
-        StoreFile.verifyChecksum(point.series().fetch(point.snapshot()), true);
+        StoreFile.verifyChecksum(point.series().fetch(point.snapshot()));
         try (var directory = new TempDirectory();
                 var store = load(point.series(), point.snapshot(), directory);
                 var replayer = new LogReplayer(point.series(), point.snapshot(), store)) {

@@ -27,7 +27,8 @@ final class DataDirBuilder implements AutoCloseable {
             new SystemDisk(),
             new SecureRandom(),
             new Failpoints(),
-            MemoryBudgets.ofHeap(Runtime.getRuntime().maxMemory()));
+            MemoryBudgets.ofHeap(Runtime.getRuntime().maxMemory()),
+            System.err::println);
 
     private static final String TEMP_SUFFIX = ".part";
 

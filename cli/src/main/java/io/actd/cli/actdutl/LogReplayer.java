@@ -10,6 +10,7 @@ import io.actd.cli.common.ProgressBar;
 import io.actd.extensions.backup.AppliedLog;
 import io.actd.node.extension.Extensions;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.ReadLogResponse;
 import io.actd.statemachine.StateMachine;
@@ -70,12 +71,13 @@ final class LogReplayer implements AutoCloseable {
 
     /** Applies the entries up to a point, and flushes the store. A later call continues with the next entry. */
     void replayTo(RestorePoint target) throws IOException {
-        try (var progress = new ProgressBar("adding changes", 0)) {
+        long revisions = target.revision() - state.appliedRevision();
+        try (var progress = new ProgressBar("adding changes", Unit.REVISIONS, revisions)) {
             while (!target.endsAt(state.appliedRevision())) {
                 if (state.appliedIndex() < AppliedLog.lastIndex(page)) {
-                    var entry = AppliedLog.entry(page, state.appliedIndex() + 1);
-                    state.apply(entry);
-                    progress.add(entry.payload().bytes().length);
+                    long before = state.appliedRevision();
+                    state.apply(AppliedLog.entry(page, state.appliedIndex() + 1));
+                    progress.add(state.appliedRevision() - before);
                     if (state.bufferedBytes() > FLUSH_BYTES) flush();
                 } else if (!readRecord(target)) {
                     break;

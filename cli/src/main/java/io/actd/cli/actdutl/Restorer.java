@@ -44,7 +44,7 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
         try (var target = DataDirBuilder.begin(dataDir, walDir);
                 var checker = Executors.newSingleThreadExecutor()) {
             // Both are slow, so the checksum is computed while the records are copied.
-            var checked = checker.submit(() -> StoreFile.verifyChecksum(file, check));
+            var checked = checker.submit(() -> StoreFile.verifyChecksum(file, check, bytes -> {}));
             try {
                 return writeTo(target, checked);
             } catch (IOException | RuntimeException | OutOfMemoryError e) {

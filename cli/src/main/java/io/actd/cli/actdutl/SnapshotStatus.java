@@ -1,6 +1,7 @@
 package io.actd.cli.actdutl;
 
 import com.google.common.hash.Hashing;
+import io.actd.cli.common.ProgressBar;
 import io.actd.cli.common.Table;
 import io.actd.persistence.mvcc.RevisionRecords;
 import io.actd.protocol.ByteSizes;
@@ -13,7 +14,8 @@ import org.agrona.collections.LongHashSet;
 /** The output of {@code snapshot status} (spec FM-74). */
 record SnapshotStatus(long hash, long revision, int keys, long sizeBytes, String version) {
     static SnapshotStatus of(Path path) throws IOException {
-        try (var store = StoreFile.open(path)) {
+        try (var store = StoreFile.open(path);
+                var progress = new ProgressBar("reading", store.file().sizeBytes())) {
             var crc = new CRC32C();
             // Keys are counted by their 64-bit hashes. A collision is unlikely even among a billion keys.
             var keys = new LongHashSet();
@@ -27,6 +29,7 @@ record SnapshotStatus(long hash, long revision, int keys, long sizeBytes, String
                 store.readBucket(name, (key, value) -> {
                     crc.update(key);
                     crc.update(value);
+                    progress.add(key.length + value.length);
                     if (revisions) {
                         revision[0] = RevisionRecords.main(key);
                         long hash = Hashing.farmHashFingerprint64()

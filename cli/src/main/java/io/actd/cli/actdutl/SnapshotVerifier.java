@@ -13,7 +13,7 @@ public final class SnapshotVerifier {
      * @throws IOException or {@link io.actd.cli.common.CommandException} if the snapshot is corrupt
      */
     public static long revision(Path snapshot) throws IOException {
-        StoreFile.verifyChecksum(snapshot, true);
+        StoreFile.verifyChecksum(snapshot);
         try (var store = StoreFile.open(snapshot)) {
             return store.read("checking", (bucket, key, value) -> {});
         }

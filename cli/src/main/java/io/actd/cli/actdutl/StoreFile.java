@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.LongConsumer;
 
 /** A store in etcd's format: a snapshot, or the {@code db} of a member. */
 record StoreFile(Path path, BoltFile file) implements Closeable {
@@ -27,6 +28,7 @@ record StoreFile(Path path, BoltFile file) implements Closeable {
 
     private static final int SHA256_BYTES = 32;
     private static final int SECTOR_BYTES = 512;
+    private static final int READ_BYTES = 256 << 10;
 
     static StoreFile open(Path path) throws IOException {
         requireFile(path);
@@ -56,12 +58,19 @@ record StoreFile(Path path, BoltFile file) implements Closeable {
         }
     }
 
+    /** Compares the SHA-256 of a snapshot with its trailing checksum, and shows the progress. */
+    static void verifyChecksum(Path path) throws IOException {
+        try (var progress = new ProgressBar("verifying the checksum", Files.size(path))) {
+            verifyChecksum(path, true, progress::add);
+        }
+    }
+
     /**
      * Returns the SHA-256 of a snapshot, after comparing it with the trailing checksum (spec FM-80).
      *
      * @param check false to accept a file with a wrong checksum or none
      */
-    static byte[] verifyChecksum(Path path, boolean check) throws IOException {
+    static byte[] verifyChecksum(Path path, boolean check, LongConsumer onBytesRead) throws IOException {
         requireFile(path);
         long size = Files.size(path);
         boolean hasChecksum = size % SECTOR_BYTES == SHA256_BYTES;
@@ -71,7 +80,15 @@ record StoreFile(Path path, BoltFile file) implements Closeable {
         }
         long end = hasChecksum ? size - SHA256_BYTES : size;
         var file = MoreFiles.asByteSource(path);
-        var sha256 = file.slice(0, end).hash(Hashing.sha256()).asBytes();
+        var hasher = Hashing.sha256().newHasher();
+        try (var in = file.slice(0, end).openStream()) {
+            var buffer = new byte[READ_BYTES];
+            for (int read = in.read(buffer); read > 0; read = in.read(buffer)) {
+                hasher.putBytes(buffer, 0, read);
+                onBytesRead.accept(read);
+            }
+        }
+        var sha256 = hasher.hash().asBytes();
         var expected = file.slice(end, SHA256_BYTES).read();
         if (check && !Arrays.equals(expected, sha256)) {
             throw CommandException.error("expected sha256 [" + UnsignedBytes.join(" ", expected) + "], got ["

@@ -5,6 +5,7 @@ import com.google.common.io.ByteSource;
 import com.google.common.io.MoreFiles;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
+import io.actd.persistence.environment.ProgressReporter.Unit;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -126,7 +127,7 @@ final class ObjectStore implements AutoCloseable {
     void download(String name, long bytes, Path file) throws IOException {
         MoreFiles.createParentDirectories(file);
         try (var out = Files.newOutputStream(file);
-                var progress = new ProgressBar("downloading " + name, bytes, log)) {
+                var progress = new ProgressBar("downloading " + name, Unit.BYTES, bytes, log)) {
             for (long next = 0; next < bytes; next += PART_BYTES) {
                 long offset = next;
                 var part = call("read", name, () -> readPart(name, offset, Math.min(PART_BYTES, bytes - offset)));
@@ -166,7 +167,7 @@ final class ObjectStore implements AutoCloseable {
                 .uploadId();
         long partBytes = Math.max(PART_BYTES, Math.ceilDiv(bytes, MAX_PARTS));
         var parts = new ArrayList<CompletedPart>();
-        try (var progress = new ProgressBar("uploading " + name, bytes, log)) {
+        try (var progress = new ProgressBar("uploading " + name, Unit.BYTES, bytes, log)) {
             for (long offset = 0; offset < bytes; offset += partBytes) {
                 var part = content.slice(offset, partBytes).read();
                 parts.add(uploadPart(name, id, parts.size() + 1, part));

@@ -50,7 +50,14 @@ public final class CommandRunner {
         line.setPosixClusteredShortOptionsAllowed(false);
         line.setParameterExceptionHandler((failure, given) -> onUsageError(failure, subcommands));
         line.setExecutionExceptionHandler((failure, failed, parsed) -> onFailure(failure, failed.getErr()));
-        return line.execute(splitShortOption(args));
+        try {
+            return line.execute(splitShortOption(args));
+        } catch (OutOfMemoryError e) {
+            long mib = Runtime.getRuntime().maxMemory() >> 20;
+            var advice = "out of memory with a heap of " + mib + " MiB: set a larger one, such as ACTD_JAVA_OPTS=-Xmx"
+                    + 2 * mib + "m";
+            return onFailure(CommandException.error(advice), line.getErr());
+        }
     }
 
     /** Makes {@code -wjson} the same as {@code -w json}. */

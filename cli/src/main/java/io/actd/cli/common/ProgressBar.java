@@ -23,19 +23,24 @@ public final class ProgressBar implements AutoCloseable {
      * @param totalBytes 0 if unknown
      */
     public ProgressBar(String label, long totalBytes) {
-        this(label, totalBytes, System.err::println);
+        this(label, Unit.BYTES, totalBytes);
+    }
+
+    /** Starts timing work that is counted in another unit. */
+    public ProgressBar(String label, Unit unit, long total) {
+        this(label, unit, total, System.err::println);
     }
 
     /** Starts timing the work. Without a terminal, the lines go to {@code log}. */
-    public ProgressBar(String label, long totalBytes, Consumer<String> log) {
+    public ProgressBar(String label, Unit unit, long total, Consumer<String> log) {
         reporter = Boolean.getBoolean("actd.terminal")
-                ? new ProgressReporter(Clock.system(), label, Unit.BYTES, totalBytes, TERMINAL_INTERVAL, this::draw)
-                : new ProgressReporter(Clock.system(), label, Unit.BYTES, totalBytes, log);
+                ? new ProgressReporter(Clock.system(), label, unit, total, TERMINAL_INTERVAL, this::draw)
+                : new ProgressReporter(Clock.system(), label, unit, total, log);
     }
 
-    /** Counts {@code bytes} more as done. */
-    public void add(long bytes) {
-        reporter.add(bytes);
+    /** Counts more work as done. */
+    public void add(long amount) {
+        reporter.add(amount);
     }
 
     private void draw(String line) {

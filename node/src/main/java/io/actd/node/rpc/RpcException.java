@@ -30,7 +30,8 @@ public final class RpcException extends RuntimeException {
         this.code = code;
     }
 
-    static RpcException timeout() {
+    /** Returns the error of a call whose timeout has expired. */
+    public static RpcException timeout() {
         return new RpcException(DEADLINE_EXCEEDED, "context deadline exceeded");
     }
 
