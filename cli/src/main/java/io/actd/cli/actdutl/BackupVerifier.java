@@ -7,9 +7,7 @@ import io.actd.cli.backup.SavedSnapshot;
 import io.actd.cli.backup.TempDirectory;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandRunner;
-import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.extension.ReadLogResponse;
 import java.io.IOException;
@@ -102,24 +100,22 @@ final class BackupVerifier {
                 replayer.replayTo(new RestorePoint(series, snapshot, revision, null));
                 // The hash of a revision that the server has just compacted covers records that are removed here.
                 if (replayer.state().store().compactedRevision() <= hash.getCompactRevision())
-                    compare(store.flush(), hash);
+                    compare(replayer.state().store(), hash);
                 if (revision > snapshot.revision()) return;
             }
             replayer.replayTo(new RestorePoint(series, snapshot, snapshot.revision(), Instant.MAX));
         }
     }
 
-    private void compare(Backend store, HashKVResponse serverHash) throws IOException {
-        RevisionRecords.Source all = records -> {
-            try (var cursor = store.scan(Bucket.KEY, new byte[0], null)) {
-                while (cursor.next()) records.accept(cursor.key(), cursor.value());
-            }
-        };
+    /** The server may have compacted its store further than this one, because it hashed the revision later. */
+    private void compare(MvccStore store, HashKVResponse serverHash) throws IOException {
         long revision = serverHash.getHashRevision();
-        var replayed = RevisionRecords.hashKv(all, serverHash.getCompactRevision(), revision);
-        if (replayed.hash() != serverHash.getHash()) {
+        var hash = store.incrementalHash(revision, serverHash.getCompactRevision());
+        while (hash.step()) {}
+        int replayed = hash.value().orElseThrow();
+        if (replayed != serverHash.getHash()) {
             throw new IOException("replaying up to revision " + revision + " gives the hash "
-                    + Integer.toUnsignedString(replayed.hash()) + ", and the server had "
+                    + Integer.toUnsignedString(replayed) + ", and the server had "
                     + Integer.toUnsignedString(serverHash.getHash()));
         }
         hashes++;

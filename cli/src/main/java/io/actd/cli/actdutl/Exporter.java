@@ -101,8 +101,14 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
                 : null;
     }
 
+    private static BoltSnapshot measure(Backend backend) {
+        try (var progress = new ProgressBar("measuring", backend.sizeBytes())) {
+            return BoltSnapshot.ofEtcdBuckets(backend, progress::add);
+        }
+    }
+
     private static void write(Backend backend, Path file) throws IOException {
-        try (var image = BoltSnapshot.ofEtcdBuckets(backend);
+        try (var image = measure(backend);
                 var progress = new ProgressBar("exporting", image.sizeBytes());
                 var out = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW)) {
             // Omits the trailing checksum, which only snapshots have.

@@ -1,6 +1,7 @@
 package io.actd.persistence.backend;
 
-import io.actd.persistence.environment.Disk;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.ProgressReporter.Unit;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.util.function.Function;
@@ -32,6 +33,7 @@ public final class BlobBackend implements Backend {
     private final PointerTable pointers = new PointerTable();
     private final BlobFiles files;
     private final Sizes sizes;
+    private final Environment environment;
 
     // Guarded by this.
     private final BlobFiles.Writer writer;
@@ -39,10 +41,11 @@ public final class BlobBackend implements Backend {
     private @Nullable RuntimeException failure;
 
     /** Opens the blob files in the directory of a store, and takes ownership of the database. Blocking I/O. */
-    BlobBackend(Backend database, Disk disk, Path store, Sizes sizes) {
+    BlobBackend(Backend database, Environment environment, Path store, Sizes sizes) {
         this.database = database;
-        this.files = new BlobFiles(disk, store.resolve(BLOBS));
+        this.files = new BlobFiles(environment.disk(), store.resolve(BLOBS));
         this.sizes = sizes;
+        this.environment = environment;
         this.writer = files.new Writer(sizes.fileBytes);
     }
 
@@ -147,7 +150,8 @@ public final class BlobBackend implements Backend {
         var collector =
                 new BlobCollector(files, pointers, sizes.fileBytes, this::exclusively, batch -> store(batch, true));
         exclusively(() -> writer.leave(collector.choose(thorough)));
-        return collector.run(afterStep);
+        return collector.run(
+                afterStep, environment.startProgress("defragmenting blob files", Unit.BYTES, collector.bytesToCopy()));
     }
 
     @Override

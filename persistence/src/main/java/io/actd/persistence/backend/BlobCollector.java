@@ -1,6 +1,7 @@
 package io.actd.persistence.backend;
 
 import io.actd.persistence.backend.Backend.BlobUsage;
+import io.actd.persistence.environment.ProgressReporter;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,6 +39,7 @@ final class BlobCollector {
     private final Consumer<WriteBatch> database;
     private final Set<Long> victims = new TreeSet<>();
     private long remainingGarbageBytes;
+    private long bytesToCopy;
     /** The key at which the next step continues. Null at the end of the table. */
     private byte @Nullable [] position = {};
 
@@ -72,16 +74,23 @@ final class BlobCollector {
             if (garbage >= minGarbage * bytes || (merges && isShort.test(bytes))) victims.add(file);
             else remainingGarbageBytes += garbage;
         });
+        bytesToCopy = victims.stream().mapToLong(pointers::liveBytes).sum();
         return victims;
     }
 
+    /** Returns the size of the live values in the chosen files. */
+    long bytesToCopy() {
+        return bytesToCopy;
+    }
+
     /** Frees the chosen files, or as many as the free space of the disk allows. */
-    BlobUsage run(Runnable afterStep) {
+    BlobUsage run(Runnable afterStep, ProgressReporter progress) {
         deleteEmptyFiles(afterStep);
         while (position != null && !victims.isEmpty()) {
             if (!files.hasSpace(LevelDbBackend.SPACE_FOR_COMPACTION_BYTES + 4L * STEP_BYTES)) break;
             var values = nextValues();
             if (!values.isEmpty()) relocate(values, afterStep);
+            for (var value : values) progress.add(value.getValue().length());
             deleteEmptyFiles(afterStep);
             afterStep.run();
         }

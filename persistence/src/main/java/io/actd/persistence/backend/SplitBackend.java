@@ -176,7 +176,7 @@ public final class SplitBackend implements Backend {
                 }
             }
             revisions = opener.apply(directory.resolve(REVISIONS));
-            var blobs = new BlobBackend(revisions, environment.disk(), directory, sizes);
+            var blobs = new BlobBackend(revisions, environment, directory, sizes);
             revisions = blobs;
             var store = new SplitBackend(directory, main, blobs, environment.failpoints(), sizes.checkpointBytes());
             if (store.watermark.stored && store.get(Bucket.KEY, store.watermark.newest) == null) {

@@ -37,6 +37,6 @@ public final class IncrementalHash {
     }
 
     private boolean isInvalidated() {
-        return store.compactedRevision() != compactedRevision;
+        return store.compactedRevision() > compactedRevision;
     }
 }

@@ -7,6 +7,7 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.mvcc.KeyValue;
 import io.actd.raft.LogRollbackException;
@@ -525,8 +526,8 @@ public final class MvccStore {
     }
 
     /**
-     * Returns an incremental form of {@link #hashKv}. The hash is only valid if {@code compacted} remains the
-     * {@link #compactedRevision} until it is finished.
+     * Returns an incremental form of {@link #hashKv}. It is the hash that the store has once it is compacted at
+     * {@code compacted}, and is only valid if the {@link #compactedRevision} does not exceed that until it is finished.
      *
      * @param atRevision not above {@link #revision}
      */
@@ -597,8 +598,10 @@ public final class MvccStore {
         toleratedBytes = thorough ? 0 : blobs.garbageBytes();
         long end = revision + 1;
         long step = Math.max(1, end / Math.max(1, (sizeBytes() - blobs.sizeBytes()) / RECLAIM_CHUNK_BYTES));
+        var progress = environment.startProgress("defragmenting the database", Unit.REVISIONS, end);
         for (long from = 0; from < end; from += step) {
             backend.reclaim(Bucket.KEY, RevisionKeys.start(from), RevisionKeys.start(from + step));
+            progress.add(step);
             afterStep.run();
         }
         for (var bucket : EnumSet.complementOf(EnumSet.of(Bucket.KEY))) {

@@ -1,11 +1,8 @@
 package io.actd.persistence.mvcc;
 
 import io.actd.persistence.backend.Bucket;
-import io.actd.protocol.EtcdError;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
-import java.util.List;
 
 /** Encodes and decodes revision records, for offline tools that do not open a store. */
 public final class RevisionRecords {
@@ -13,18 +10,6 @@ public final class RevisionRecords {
     @FunctionalInterface
     public interface BucketWriter {
         void put(Bucket bucket, byte[] key, byte[] value);
-    }
-
-    /** Supplies all records of bucket {@code key} in ascending order. May be called more than once. */
-    @FunctionalInterface
-    public interface Source {
-        void forEach(RecordConsumer records) throws IOException;
-    }
-
-    /** Receives records of bucket {@code key}. */
-    @FunctionalInterface
-    public interface RecordConsumer {
-        void accept(byte[] key, byte[] value);
     }
 
     private RevisionRecords() {}
@@ -78,26 +63,5 @@ public final class RevisionRecords {
         } catch (UncheckedIOException malformed) {
             return false;
         }
-    }
-
-    /**
-     * Like {@link MvccStore#hashKv}. Holds all keys in memory, but no values.
-     *
-     * @param compactedRevision the compacted revision, or -1 if there is none
-     */
-    public static MvccStore.HashResult hashKv(Source records, long compactedRevision, long atRevision)
-            throws IOException {
-        var loader = new StoreLoader(Runtime.getRuntime().maxMemory() / 8, List.of());
-        records.forEach(loader::add);
-        long current = Math.max(Math.max(1, loader.lastMain()), compactedRevision);
-        long at = atRevision > 0 ? atRevision : current;
-        if (at > current) return new MvccStore.HashResult(EtcdError.FUTURE_REVISION, 0, compactedRevision, at, current);
-        if (at < compactedRevision)
-            return new MvccStore.HashResult(EtcdError.COMPACTED, 0, compactedRevision, at, current);
-        var hash = new KvHash(loader.index(), at, compactedRevision);
-        records.forEach((key, value) -> {
-            if (RevisionKeys.main(key) <= at) hash.add(key, value);
-        });
-        return new MvccStore.HashResult(null, hash.value(), compactedRevision, at, current);
     }
 }

@@ -5,7 +5,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Environment;
-import io.actd.persistence.environment.ProgressReporter;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.persistence.mvcc.CheckpointFile.Segment;
 import java.io.IOException;
@@ -39,13 +38,13 @@ final class StoreLoader {
         this.index = new IndexBuilder(sortBytes);
     }
 
-    /** Loads a whole store, and logs the progress. Blocking I/O. */
+    /** Loads a whole store, and reports the progress. Blocking I/O. */
     void load(BufferedBackend backend, Environment environment) {
         compactedRevision = decodeRevision(backend.get(Bucket.META, CompactionQueue.SCHEDULED));
         restoreCheckpoint(backend, environment);
         for (var listener : listeners) listener.onCompacted(compactedRevision);
         long bytes = Math.max(0, backend.sizeBytes() - all.bytes());
-        var progress = new ProgressReporter(environment.clock(), "reading the store", Unit.BYTES, bytes, LOG::info);
+        var progress = environment.startProgress("reading the store", Unit.BYTES, bytes);
         var from = segments.isEmpty() ? new byte[0] : RevisionKeys.start(lastMain + 1);
         try (var records = backend.scan(Bucket.KEY, from, null)) {
             while (records.next()) {
@@ -79,8 +78,7 @@ final class StoreLoader {
         long changes = segments.stream()
                 .mapToLong(segment -> segment.trailer().changes())
                 .sum();
-        var progress =
-                new ProgressReporter(environment.clock(), "loading the key index", Unit.REVISIONS, changes, LOG::info);
+        var progress = environment.startProgress("loading the key index", Unit.REVISIONS, changes);
         index.build((key, saved) -> {
             progress.add(saved.size());
             var history = saved.compacted(finished);

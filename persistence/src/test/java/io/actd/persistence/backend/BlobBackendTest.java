@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.raft.LogRollbackException;
@@ -19,6 +22,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -35,7 +39,7 @@ final class BlobBackendTest {
     private long lastKey;
 
     private BlobBackend open() {
-        return new BlobBackend(database, disk, STORE, new BlobBackend.Sizes(50, 2000, 0));
+        return new BlobBackend(database, environment(), STORE, new BlobBackend.Sizes(50, 2000, 0));
     }
 
     private void append(int count) {
@@ -90,6 +94,10 @@ final class BlobBackendTest {
         assertIntact();
     }
 
+    private Environment environment() {
+        return new Environment(Clock.system(), disk, new SplittableRandom(1), new Failpoints());
+    }
+
     @Test
     void valueThatLooksLikeAPointer_isReturnedUnchanged() {
         var batch = new WriteBatch();
@@ -112,7 +120,7 @@ final class BlobBackendTest {
 
     @Test
     void routineCollection_copiesOnlyFromFilesThatAreHalfGarbage() throws IOException {
-        backend = new BlobBackend(database, disk, STORE, new BlobBackend.Sizes(50, 200_000, 0));
+        backend = new BlobBackend(database, environment(), STORE, new BlobBackend.Sizes(50, 200_000, 0));
         append(3000);
         delete(20);
         var files = disk.list(BLOBS);

@@ -67,6 +67,22 @@ final class MvccStoreTest {
     }
 
     @Test
+    void incrementalHashBeforeACompaction_equalsHashKvAfterIt() {
+        for (int i = 0; i < 200; i++) {
+            put("foo" + i % 7, "bar" + i);
+            if (i % 5 == 0) delete("foo" + i % 3);
+        }
+        long at = member.store.revision();
+        for (long compacted = 100; compacted < at; compacted += 7) {
+            var before = member.store.incrementalHash(at, compacted);
+            while (before.step()) {}
+            compact(compacted);
+            member.compactAll();
+            assertEquals(OptionalInt.of(member.store.hashKv(at).hash()), before.value());
+        }
+    }
+
+    @Test
     void incrementalHashDuringWrites_equalsHashKv() { // spec FM-75
         for (int i = 0; i < 50; i++) put("foo" + i % 7, "bar" + i);
         long at = member.store.revision();

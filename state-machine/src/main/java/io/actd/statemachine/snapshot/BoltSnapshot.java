@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,12 +110,15 @@ public final class BoltSnapshot implements AutoCloseable {
         return of(state.maintenance().flushedViewWithBounds(), state.buckets());
     }
 
-    /** Starts a snapshot of etcd's buckets of a store that is not in use. Reads the store twice. */
-    public static BoltSnapshot ofEtcdBuckets(Backend backend) {
+    /** Starts a snapshot of etcd's buckets of a store that is not in use. It first reads the whole store to measure it. */
+    public static BoltSnapshot ofEtcdBuckets(Backend backend, LongConsumer onBytesMeasured) {
         long records = 0;
         long bytes = 0;
         try (var all = backend.scan(Bucket.KEY, FIRST, null)) {
-            for (; all.next(); records++) bytes += all.key().length + all.value().length;
+            for (; all.next(); records++) {
+                bytes += all.key().length + all.value().length;
+                onBytesMeasured.accept(all.value().length);
+            }
         }
         return of(new MvccStore.FlushedView(backend.view(), records, bytes), NamedBucket.ETCD);
     }
