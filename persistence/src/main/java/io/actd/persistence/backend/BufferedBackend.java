@@ -49,6 +49,11 @@ public final class BufferedBackend implements AutoCloseable {
         buffers.pending.put(bucket, key, value == WriteBuffer.DELETED ? new byte[0] : value);
     }
 
+    /** Buffers new records that are greater than all others of bucket {@code key}. Writer thread only. */
+    public void put(LazyRecords records) {
+        buffers.pending.add(records);
+    }
+
     /** Buffers a deletion. Writer thread only. */
     public void delete(Bucket bucket, byte[] key) {
         buffers.pending.put(bucket, key, WriteBuffer.DELETED);
@@ -133,7 +138,9 @@ public final class BufferedBackend implements AutoCloseable {
 
     /** Returns the size on disk plus the size of the buffered records, in bytes. */
     public long sizeBytes() {
-        return delegate.sizeBytes() + sum(WriteBuffer::bytes);
+        var inFlight = buffers.flushing;
+        long bytes = sum(WriteBuffer::bytes) - (inFlight == null ? 0 : inFlight.stagedBytes);
+        return delegate.sizeBytes() + Math.max(0, bytes);
     }
 
     private long sum(ToLongFunction<WriteBuffer> bytes) {
@@ -150,16 +157,8 @@ public final class BufferedBackend implements AutoCloseable {
     public void spill() {
         var inFlight = buffers.flushing;
         if (inFlight != null) inFlight.run();
-        var revisions = new WriteBatch();
-        var others = new WriteBuffer();
-        for (var record : buffers.pending.toBatch().mutations()) {
-            if (record.bucket() == Bucket.KEY) revisions.mutations().add(record);
-            else
-                others.put(
-                        record.bucket(), record.key(), record.value() == null ? WriteBuffer.DELETED : record.value());
-        }
-        if (revisions.isEmpty() || !delegate.stage(revisions)) return;
-        buffers = new Buffers(others, null);
+        var last = buffers.pending.forEachRevisionBatch(delegate::stage);
+        if (!last.isEmpty() && delegate.stage(last)) buffers = new Buffers(buffers.pending.withoutRevisions(), null);
     }
 
     /** See {@link Backend#collectBlobs}. Blocking I/O. */
@@ -238,6 +237,9 @@ public final class BufferedBackend implements AutoCloseable {
     /** A batch of buffered records that is being written to the backend. */
     public final class Flush implements Runnable {
         private final WriteBuffer buffer;
+        /** The part of the buffer that the backend's size already includes. */
+        private volatile long stagedBytes;
+
         private boolean started;
         private boolean done;
 
@@ -251,11 +253,23 @@ public final class BufferedBackend implements AutoCloseable {
             started = true;
             if (done) return;
             failpoints.hit("backend-before-flush");
-            delegate.write(buffer.toBatch(), true);
+            delegate.write(buffer.hasLazyRecords() ? stageAllButLastBatch() : buffer.toBatch(), true);
             failpoints.hit("backend-after-flush");
             done = true;
             // The writer cannot begin another flush while this one is set, so no other thread replaces the buffers now.
             buffers = new Buffers(buffers.pending, null);
+        }
+
+        /** Lazy records may not fit into memory. Returns the batch that remains to be written, which commits the staged ones. */
+        private WriteBatch stageAllButLastBatch() {
+            var rest = buffer.withoutRevisions().toBatch();
+            var last = buffer.forEachRevisionBatch(batch -> {
+                long before = stagedBytes;
+                if (delegate.stage(batch)) stagedBytes = before + batch.bytes();
+                else rest.mutations().addAll(batch.mutations());
+            });
+            rest.mutations().addAll(last.mutations());
+            return rest;
         }
 
         /** Returns whether the batch is durable. */

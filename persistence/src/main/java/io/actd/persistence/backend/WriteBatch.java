@@ -31,6 +31,13 @@ public final class WriteBatch {
         return mutations;
     }
 
+    /** Returns the total length of the keys and values. */
+    long bytes() {
+        long bytes = 0;
+        for (var record : mutations) bytes += record.key.length + (record.value == null ? 0L : record.value.length);
+        return bytes;
+    }
+
     /** Returns whether there is nothing to write. */
     public boolean isEmpty() {
         return mutations.isEmpty();

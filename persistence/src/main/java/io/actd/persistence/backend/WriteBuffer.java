@@ -1,12 +1,15 @@
 package io.actd.persistence.backend;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * readers.
  *
  * <p>Records that arrive in ascending order, as revisions do, are appended to an array. From the first out-of-order
- * record on, the records of that bucket go to a sorted map, which shadows the array.
+ * record on, the records of that bucket go to a sorted map, which shadows the array. {@link LazyRecords} are kept beside both.
  */
 final class WriteBuffer {
     /** The sentinel for a deleted record, compared by identity. */
@@ -23,9 +26,17 @@ final class WriteBuffer {
 
     private static final int RECORD_OVERHEAD_BYTES = 8;
     private static final int RECORD_HEAP_BYTES = 80;
+    /** The heap for one batch of {@link #forEachRevisionBatch}. */
+    private static final int BATCH_HEAP_BYTES = 2 << 20;
+
     private final Map<Bucket, BucketBuffer> buckets = new EnumMap<>(Bucket.class);
     private final AtomicLong recordCount = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
+    /** In ascending order. Neither {@link #recordCount} nor {@link #bytes} includes them. */
+    private final List<LazyRecords> lazy = new CopyOnWriteArrayList<>();
+
+    private final AtomicLong lazyBytes = new AtomicLong();
+    private final AtomicLong lazyHeapBytes = new AtomicLong();
 
     private static final class BucketBuffer {
         private final AppendOnlyRecords appended = new AppendOnlyRecords();
@@ -73,13 +84,31 @@ final class WriteBuffer {
         bytes.setRelease(bytes.getPlain() + added);
     }
 
+    /** Buffers records that are greater than all others of bucket {@code key}. Writer only. */
+    void add(LazyRecords records) {
+        lazy.add(records);
+        lazyBytes.addAndGet(records.bytes());
+        lazyHeapBytes.addAndGet(records.heapBytes() + BATCH_HEAP_BYTES);
+    }
+
+    boolean hasLazyRecords() {
+        return !lazy.isEmpty();
+    }
+
     private static long size(byte[] key, byte[] value) {
         return (long) key.length + value.length + RECORD_OVERHEAD_BYTES;
     }
 
     /** Returns the buffered value, {@link #DELETED} for a deletion, or null if the key is not in this buffer. */
     byte @Nullable [] get(Bucket bucket, byte[] key) {
-        return bufferOf(bucket).get(key);
+        var value = bufferOf(bucket).get(key);
+        if (value != null || bucket != Bucket.KEY) return value;
+        for (var records : lazy) {
+            try (var cursor = records.scan(key, Arrays.copyOf(key, key.length + 1))) {
+                if (cursor.next()) return cursor.value();
+            }
+        }
+        return null;
     }
 
     /** Adds a cursor for each non-empty structure, the shadowing one first. */
@@ -88,8 +117,53 @@ final class WriteBuffer {
         if (!bufferOf.outOfOrder.isEmpty())
             cursors.add(new MapCursor<>(bufferOf.outOfOrder, from, to, Function.identity(), () -> {}));
         if (bufferOf.appended.size() > 0) cursors.add(bufferOf.appended.cursor(from, to));
+        if (bucket == Bucket.KEY) lazy.forEach(records -> cursors.add(records.scan(from, to)));
     }
 
+    /**
+     * Passes the records of bucket {@code key} to {@code action} in ascending order, in batches of bounded size. Returns the last
+     * batch instead of passing it on. That is empty only if there are no such records.
+     */
+    WriteBatch forEachRevisionBatch(Consumer<WriteBatch> action) {
+        if (!bufferOf(Bucket.KEY).outOfOrder.isEmpty()) throw new IllegalStateException("revisions are out of order");
+        var appended = bufferOf(Bucket.KEY).appended;
+        var parts = new ArrayList<Backend.Cursor>();
+        var from = new byte[0];
+        for (var records : lazy) {
+            parts.add(appended.cursor(from, records.firstKey()));
+            from = records.firstKey();
+            parts.add(records.scan(from, null));
+        }
+        parts.add(appended.cursor(from, null));
+        var batch = new WriteBatch();
+        long batchBytes = 0;
+        for (var part : parts) {
+            while (part.next()) {
+                if (batchBytes >= BATCH_HEAP_BYTES) {
+                    action.accept(batch);
+                    batch = new WriteBatch();
+                    batchBytes = 0;
+                }
+                batch.put(Bucket.KEY, part.key(), part.value());
+                batchBytes += RECORD_HEAP_BYTES + size(part.key(), part.value());
+            }
+        }
+        return batch;
+    }
+
+    /** Returns a buffer with the records that {@link #forEachRevisionBatch} leaves out. */
+    WriteBuffer withoutRevisions() {
+        var others = new WriteBuffer();
+        buckets.forEach((bucket, records) -> {
+            var batch = new WriteBatch();
+            if (bucket != Bucket.KEY) records.addTo(batch, bucket);
+            for (var record : batch.mutations())
+                others.put(bucket, record.key(), record.value() == null ? DELETED : record.value());
+        });
+        return others;
+    }
+
+    /** Returns all records but the lazy ones. */
     WriteBatch toBatch() {
         var batch = new WriteBatch();
         buckets.forEach((bucket, bufferOf) -> bufferOf.addTo(batch, bucket));
@@ -97,15 +171,15 @@ final class WriteBuffer {
     }
 
     boolean isEmpty() {
-        return recordCount.getAcquire() == 0;
+        return recordCount.getAcquire() == 0 && lazy.isEmpty();
     }
 
     /** Returns the heap used by the records, including their {@link WriteBatch} during a flush. */
     long heapBytes() {
-        return bytes() + RECORD_HEAP_BYTES * recordCount.getAcquire();
+        return bytes.getAcquire() + RECORD_HEAP_BYTES * recordCount.getAcquire() + lazyHeapBytes.get();
     }
 
     long bytes() {
-        return bytes.getAcquire();
+        return bytes.getAcquire() + lazyBytes.get();
     }
 }

@@ -25,6 +25,15 @@ public final class KeySlice {
         this.to = to != null && Arrays.compareUnsigned(from, to) > 0 ? from : to;
     }
 
+    boolean contains(byte[] key) {
+        return Arrays.compareUnsigned(from, key) <= 0 && (to == null || Arrays.compareUnsigned(key, to) < 0);
+    }
+
+    /** Returns the part of this slice from one of its keys on. */
+    KeySlice from(byte[] key) {
+        return new KeySlice(index, key, to);
+    }
+
     /**
      * Counts the keys that existed at a revision, which must not be compacted. Visits only subtrees in which keys were
      * created or deleted since then.

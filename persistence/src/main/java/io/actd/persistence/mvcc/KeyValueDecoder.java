@@ -84,6 +84,11 @@ final class KeyValueDecoder {
                 + CodedOutputStream.computeInt64Size(KeyValue.VERSION_FIELD_NUMBER, version);
     }
 
+    /** Returns the length of {@link #tombstone}. */
+    static int tombstoneBytes(byte[] key) {
+        return CodedOutputStream.computeByteArraySize(KeyValue.KEY_FIELD_NUMBER, key);
+    }
+
     /** Encodes the value of a tombstone record. */
     static byte[] tombstone(byte[] key) {
         return KeyValue.newBuilder()

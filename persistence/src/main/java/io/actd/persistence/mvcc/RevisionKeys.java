@@ -12,6 +12,7 @@ final class RevisionKeys {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final int SUB_OFFSET = 9;
     static final int PUT_LENGTH = 17;
+    static final int TOMBSTONE_LENGTH = PUT_LENGTH + 1;
 
     private RevisionKeys() {}
 
@@ -20,7 +21,7 @@ final class RevisionKeys {
     }
 
     static byte[] tombstone(long main, int sub) {
-        var key = fill(new byte[PUT_LENGTH + 1], main, sub);
+        var key = fill(new byte[TOMBSTONE_LENGTH], main, sub);
         key[PUT_LENGTH] = 't';
         return key;
     }
@@ -38,7 +39,7 @@ final class RevisionKeys {
     }
 
     static boolean isValid(byte[] key) {
-        if (key.length != (isTombstone(key) ? PUT_LENGTH + 1 : PUT_LENGTH)) return false;
+        if (key.length != (isTombstone(key) ? TOMBSTONE_LENGTH : PUT_LENGTH)) return false;
         long sub = (long) LONG.get(key, SUB_OFFSET);
         return main(key) >= 0 && key[SUB_OFFSET - 1] == '_' && sub >= 0 && sub <= Integer.MAX_VALUE;
     }

@@ -1,6 +1,7 @@
 package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.actd.persistence.backend.Bucket;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
@@ -22,6 +23,8 @@ public final class WriteTxn {
      * only its own payload.
      */
     private static final long MAX_EVENT_BYTES = 2 << 20;
+    /** The events of more changes than this always exceed {@link #MAX_EVENT_BYTES}. */
+    private static final long MAX_EVENTS = MAX_EVENT_BYTES / CHANGE_OVERHEAD_BYTES;
     /** Above this size, the records are spilled from the write buffer to the backend. */
     private static final long MAX_BUFFERED_BYTES = 2 << 20;
 
@@ -125,27 +128,58 @@ public final class WriteTxn {
         return delete(range, key -> {});
     }
 
-    /** Deletes the keys of the range in ascending order, passes each to {@code deleted}, and returns their number (spec D-1). */
-    public long delete(KeyRange range, Consumer<ByteString> deleted) {
+    /**
+     * Deletes the keys of the range in ascending order, and returns their number (spec D-1).
+     *
+     * @param leased receives each deleted key that has a lease
+     */
+    public long delete(KeyRange range, Consumer<ByteString> leased) {
         checkOpen();
         deletes++;
         int before = nextSub;
-        for (var keys = store.index.slice(range).ascending(); keys.next(); ) {
-            if (!keys.history().isLive()) continue;
+        var slice = store.index.slice(range);
+        if (!range.isSingle() && slice.count(main) > MAX_EVENTS) deleteByLeaf(slice, leased);
+        else deleteByKey(slice, leased);
+        return (long) nextSub - before;
+    }
+
+    private void deleteByKey(KeySlice slice, Consumer<ByteString> leased) {
+        for (var keys = slice.ascending(node -> node.live > 0); keys.next(); ) {
+            var history = keys.history();
+            if (!history.isLive()) continue;
             var indexKey = keys.key();
-            var key = ByteString.copyFrom(indexKey);
-            int sub = nextSub++;
-            for (var listener : listeners) listener.onDelete(key, main, revokesLease);
+            var key = UnsafeByteOperations.unsafeWrap(indexKey);
+            int sub = beginDelete(key, history, leased);
             store.index.delete(indexKey, main, sub);
-            addedKeys--;
             add(
                     RevisionKeys.tombstone(main, sub),
                     KeyValueDecoder.tombstone(indexKey),
                     Event.EventType.DELETE,
                     KeyValueDecoder.deleted(key, main));
-            deleted.accept(key);
         }
-        return (long) nextSub - before;
+    }
+
+    /** Copies each leaf of the index once, and leaves it to the flush to encode and write the tombstones. */
+    private void deleteByLeaf(KeySlice slice, Consumer<ByteString> leased) {
+        events = List.of();
+        var tombstones = new LazyTombstones(store, slice, main, nextSub);
+        KeyNode.Update delete = (key, history) -> {
+            if (!history.isLive() || !slice.contains(key)) return history;
+            tombstones.add(key);
+            return history.deleted(main, beginDelete(UnsafeByteOperations.unsafeWrap(key), history, leased));
+        };
+        for (var key = slice.firstLiveKey(); key != null; key = slice.from(key).firstLiveKey())
+            store.index.updateLeaf(key, delete);
+        store.backend.put(tombstones);
+        addedBytes += tombstones.bytes();
+    }
+
+    /** Reports and counts the deletion of a key, and returns its sub revision. */
+    private int beginDelete(ByteString key, KeyHistory history, Consumer<ByteString> leased) {
+        for (var listener : listeners) listener.onDelete(key, main, revokesLease);
+        if (history.lease != 0) leased.accept(key);
+        addedKeys--;
+        return nextSub++;
     }
 
     /**

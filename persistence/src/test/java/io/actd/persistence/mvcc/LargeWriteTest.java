@@ -2,6 +2,7 @@ package io.actd.persistence.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -16,18 +17,24 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.persistence.testkit.SimulatedDisk;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A write that changes more than the write buffer may hold. */
 final class LargeWriteTest {
-    private static final int KEYS = 2_000;
-    private static final int KEY_BYTES = 10_000;
+    /** Enough for {@link LazyTombstones}, and for two batches of them. */
+    private static final int MANY_KEYS = 25_000;
+
     private static final KeyRange ALL = KeyRange.of(ByteString.copyFromUtf8("k"), ByteString.copyFromUtf8("l"));
 
     private final Map<Path, MemoryBackend> databases = new HashMap<>();
@@ -68,19 +75,33 @@ final class LargeWriteTest {
 
     private void deleteAll() {
         var txn = store.write();
-        assertTrue(txn.delete(ALL, key -> assertTrue(backend.bufferedBytes() < 3 << 20)) >= KEYS);
+        assertTrue(txn.delete(ALL, key -> assertTrue(backend.bufferedBytes() < 3 << 20)) > 0);
+        assertTrue(backend.bufferedBytes() < 3 << 20);
         assertEquals(0, txn.events().size());
         txn.commit();
     }
 
-    @BeforeEach
-    void fill() {
-        for (int i = 0; i < KEYS; i++) put("k" + i + "-".repeat(KEY_BYTES));
+    private static ByteString key(int number, int padding) {
+        return ByteString.copyFromUtf8("k" + (100_000 + number) + "-".repeat(padding));
+    }
+
+    /** Every key has a lease. */
+    private void fill(int keys, int padding) {
+        var txn = store.write();
+        for (int i = 0; i < keys; i++) txn.put(key(i, padding), ByteString.EMPTY, 1);
+        txn.commit();
         flush();
     }
 
-    @Test
-    void largeDelete_isReadableAtOnceAndDurableWithTheNextFlush() {
+    /** A few long keys are spilled during the write, and the tombstones of many short ones are computed by the flush. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @ParameterizedTest
+    @CsvSource({"2000, 10000", MANY_KEYS + ", 0"})
+    private @interface LongAndShortKeys {}
+
+    @LongAndShortKeys
+    void largeDelete_isReadableAtOnceAndDurableWithTheNextFlush(int keys, int padding) {
+        fill(keys, padding);
         put("other");
         deleteAll();
         int hash = store.hashKv(0).hash();
@@ -95,8 +116,9 @@ final class LargeWriteTest {
         assertEquals(hash, store.hashKv(0).hash());
     }
 
-    @Test
-    void crashBeforeTheFlush_losesTheWholeDelete() {
+    @LongAndShortKeys
+    void crashBeforeTheFlush_losesTheWholeDelete(int keys, int padding) {
+        fill(keys, padding);
         int hash = store.hashKv(0).hash();
         deleteAll();
         // A compaction writes past the buffer.
@@ -104,7 +126,7 @@ final class LargeWriteTest {
         unrelated.put(Bucket.META, new byte[] {1}, new byte[] {1});
         backend.writeThrough(unrelated);
         crash();
-        assertEquals(KEYS, store.keyCount());
+        assertEquals(keys, store.keyCount());
         assertEquals(hash, store.hashKv(0).hash());
 
         // Replay may apply different commands. No record of the lost write may reappear.
@@ -112,11 +134,107 @@ final class LargeWriteTest {
         put("b");
         flush();
         crash();
-        assertEquals(KEYS + 2, store.keyCount());
+        assertEquals(keys + 2, store.keyCount());
     }
 
     @Test
-    void snapshotBeforeTheFlush_hasNoPartOfTheDelete() {
+    void crashDuringTheFlush_losesTheWholeDelete() {
+        fill(MANY_KEYS, 0);
+        deleteAll();
+        environment.failpoints().arm("backend-after-revisions", name -> {
+            throw new IllegalStateException("crash");
+        });
+
+        assertThrows(IllegalStateException.class, this::flush);
+        crash();
+
+        assertEquals(MANY_KEYS, store.keyCount());
+    }
+
+    @Test
+    void deleteOfManyKeys_writesNothingBeforeTheFlush() {
+        fill(MANY_KEYS, 100);
+        long stored = storedBytes();
+        long inUse = store.sizeInUseBytes();
+
+        deleteAll();
+
+        assertEquals(stored, storedBytes());
+        long added = store.sizeInUseBytes() - inUse;
+        flush();
+        assertEquals(stored + added, storedBytes(), 10); // the watermark has become longer
+    }
+
+    private long storedBytes() {
+        return databases.values().stream().mapToLong(MemoryBackend::sizeBytes).sum();
+    }
+
+    @Test
+    void deleteOfManyKeysAmongOtherChanges_hasAnEventForEachInOrder() {
+        fill(MANY_KEYS, 0);
+        var txn = store.write();
+        var expected = new ArrayList<String>();
+        var leased = new ArrayList<ByteString>();
+        txn.delete(KeyRange.of(key(2_000, 0), key(2_200, 0)));
+        for (int i = 2_000; i < 2_200; i++) expected.add("DELETE " + key(i, 0).toStringUtf8());
+        txn.put(key(2_100, 0), ByteString.EMPTY, 0);
+        expected.add("PUT " + key(2_100, 0).toStringUtf8());
+        txn.delete(KeyRange.of(key(10, 0), key(MANY_KEYS - 10, 0)), leased::add);
+        for (int i = 10; i < MANY_KEYS - 10; i++) {
+            if (i < 2_000 || i == 2_100 || i >= 2_200)
+                expected.add("DELETE " + key(i, 0).toStringUtf8());
+        }
+        txn.put(key(20, 0), ByteString.EMPTY, 0);
+        expected.add("PUT " + key(20, 0).toStringUtf8());
+        long revision = txn.commit();
+        put(key(30, 0).toStringUtf8());
+
+        assertEquals(MANY_KEYS - 220, leased.size());
+        assertEquals(22, store.keyCount());
+        assertEquals(expected, events(revision));
+        flush();
+        crash();
+        assertEquals(22, store.keyCount());
+        assertEquals(expected, events(revision));
+    }
+
+    private List<String> events(long revision) {
+        var events = new ArrayList<String>();
+        var history = store.history(revision, false);
+        for (var rest = HistoryReader.Span.of(revision, revision); !rest.isEmpty(); ) {
+            var page = history.read(rest, event -> 1, 777);
+            for (var change : page.changes())
+                events.add(change.event().getType() + " "
+                        + change.event().getKv().getKey().toStringUtf8());
+            rest = page.rest();
+        }
+        return events;
+    }
+
+    /** A watch may start at the compacted revision, whose tombstones only the backend keeps. */
+    @Test
+    void scanFromBeforeTheFlush_findsTheTombstonesThatACompactionRemovesFromTheIndex() {
+        fill(MANY_KEYS, 0);
+        deleteAll();
+        try (var records = backend.scan(Bucket.KEY, RevisionKeys.start(store.revision()), null)) {
+            assertTrue(records.next());
+
+            store.compact(store.revision());
+            flush();
+            for (var run = Objects.requireNonNull(store.compactionRun()); run.step(10_000); ) {}
+
+            assertEquals(0, store.indexedKeys(ALL, 1));
+            for (int i = 1; i < MANY_KEYS; i++) {
+                assertTrue(records.next());
+                assertEquals(key(i, 0), ByteString.copyFrom(KeyValueDecoder.key(records.value())));
+            }
+            assertFalse(records.next());
+        }
+    }
+
+    @LongAndShortKeys
+    void snapshotBeforeTheFlush_hasNoPartOfTheDelete(int keys, int padding) {
+        fill(keys, padding);
         long revision = store.revision();
         deleteAll();
         try (var view = backend.flushedView();
