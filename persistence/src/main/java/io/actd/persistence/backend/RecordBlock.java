@@ -106,8 +106,15 @@ public final class RecordBlock {
     /** Returns null if this block has no such record. */
     @Nullable
     BlobPointer find(byte[] key) {
+        // Each read of a value comes here, so the bytes that have not changed since the previous key are not compared
+        // again.
+        int shared = 0;
         for (var records = cursor(); records.next(); ) {
-            int order = Arrays.compareUnsigned(records.key, key);
+            var current = records.key;
+            int end = Math.min(current.length, key.length);
+            shared = Math.min(shared, records.firstChanged);
+            while (shared < end && current[shared] == key[shared]) shared++;
+            int order = shared < end ? Byte.compareUnsigned(current[shared], key[shared]) : current.length - key.length;
             if (order >= 0) return order == 0 ? records.pointer() : null;
         }
         return null;
@@ -188,7 +195,8 @@ public final class RecordBlock {
                 firstChanged = (int) readVarint(buffer);
                 changedBytes = (int) readVarint(buffer);
             }
-            buffer.get(key, firstChanged, changedBytes);
+            if (changedBytes == 1) key[firstChanged] = buffer.get();
+            else buffer.get(key, firstChanged, changedBytes);
             valueBytes = (int) readVarint(buffer);
             crc = buffer.getInt();
             inline = (flags & IS_INLINE) != 0;

@@ -44,7 +44,7 @@ record KeyValueReader(BufferedBackend backend, RecordCache cache, Consumer<Unche
         }
         if (cachedOnly && !misses.isEmpty()) throw new CacheMissException();
         boolean complete = misses.isEmpty()
-                || fetch(misses, (record, position) -> keyValues[position] = KeyValueDecoder.parse(record));
+                || fetch(selection, misses, (record, position) -> keyValues[position] = KeyValueDecoder.parse(record));
         return complete ? Arrays.asList(keyValues) : null;
     }
 
@@ -60,7 +60,7 @@ record KeyValueReader(BufferedBackend backend, RecordCache cache, Consumer<Unche
             copyIfCached(selection, i, encoded, offsets[i], misses);
             encoded.position(offsets[i] + selection.recordBytes(i));
         }
-        return fetch(misses, (record, position) -> encoded.put(offsets[position], record)) ? encoded : null;
+        return fetch(selection, misses, (record, position) -> encoded.put(offsets[position], record)) ? encoded : null;
     }
 
     private boolean copyIfCached(RangeSelection selection, int at, ByteBuffer target, int offset, List<Miss> misses) {
@@ -69,8 +69,12 @@ record KeyValueReader(BufferedBackend backend, RecordCache cache, Consumer<Unche
         return cached;
     }
 
-    /** Passes each record with its position to {@code sink}, and caches it. Returns false if one does not exist. */
-    private boolean fetch(List<Miss> misses, ObjIntConsumer<byte[]> sink) {
+    /** Passes each record with its position to {@code target}, and caches it if the selection says so. Returns false if one does not exist. */
+    private boolean fetch(RangeSelection selection, List<Miss> misses, ObjIntConsumer<byte[]> target) {
+        ObjIntConsumer<byte[]> sink = (record, position) -> {
+            if (selection.fillsCache) cache.put(selection.main(position), selection.sub(position), record);
+            target.accept(record, position);
+        };
         try {
             if (misses.size() <= MAX_POINT_LOOKUPS) return fetchEach(misses, sink);
             misses.sort(STORAGE_ORDER);
@@ -91,7 +95,6 @@ record KeyValueReader(BufferedBackend backend, RecordCache cache, Consumer<Unche
         for (var miss : misses) {
             var record = backend.get(Bucket.KEY, RevisionKeys.put(miss.main, miss.sub));
             if (record == null) return false;
-            cache.put(miss.main, miss.sub, record);
             sink.accept(record, miss.position);
         }
         return true;
@@ -115,7 +118,6 @@ record KeyValueReader(BufferedBackend backend, RecordCache cache, Consumer<Unche
                     onRecord = records.next();
                 }
                 if (!onRecord || !Arrays.equals(records.key(), key)) return false;
-                cache.put(miss.main, miss.sub, records.value());
                 sink.accept(records.value(), miss.position);
             }
         }

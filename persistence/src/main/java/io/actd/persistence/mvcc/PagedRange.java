@@ -146,10 +146,17 @@ public final class PagedRange {
         while (keys.next()) {
             if (page.addIfLive(keys.history(), revision) && (++visited == limit || page.bytes() >= maxBytes)) {
                 endPage(keys);
+                page.fillsCache = page.size() == 1 || fitsIntoCache(page.bytes() / page.size());
                 break;
             }
         }
         return page;
+    }
+
+    /** A larger range would displace the records that other clients read, and its own before they are read again. */
+    private boolean fitsIntoCache(long meanRecordBytes) {
+        return txn.store.index.slice(range).count(Long.MAX_VALUE) * meanRecordBytes
+                <= txn.store.cache.capacityBytes() / 2;
     }
 
     private KeySlice.Cursor rest() {

@@ -9,6 +9,8 @@ public final class RangeSelection {
     private long[] words = new long[2];
     private int size;
     private long bytes;
+    /** Whether the records are added to the cache when they are read. */
+    boolean fillsCache = true;
 
     /** Adds the key-value that a read at this point sees. Returns false if there is none. */
     boolean addIfLive(@Nullable KeyHistory history, ReadRevision revision) {

@@ -41,6 +41,10 @@ final class RecordCache {
         this.end = 2 * capacity; // an unused slot has position 0, which is thus overwritten
     }
 
+    long capacityBytes() {
+        return capacity;
+    }
+
     long allocatedBytes() {
         return Math.min(end - 2 * capacity, capacity);
     }

@@ -2,6 +2,7 @@ package io.actd.persistence.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -101,6 +102,25 @@ final class PagedRangeTest {
         assertFalse(compactNow().step(100));
         assertThrows(ReadCompactedException.class, pages::count);
         assertThrows(ReadCompactedException.class, () -> pages.next(1));
+    }
+
+    @Test
+    void rangeLargerThanTheCache_doesNotDisplaceOtherRecords() {
+        var cached = MvccStore.load(
+                backend,
+                TestEnvironment.withCache(TestEnvironment.of(new Failpoints(), clock), 256 << 10),
+                (key, lease) -> {});
+        var hot = ByteString.copyFromUtf8("hot");
+        var txn = cached.write();
+        for (int i = 0; i < 1_000; i++)
+            txn.put(ByteString.copyFromUtf8("k" + i), ByteString.copyFrom(new byte[1_000]), 0);
+        txn.put(hot, hot, 0);
+        long revision = txn.commit();
+
+        var pages = cached.optimisticRead(revision).range(ALL, ReadRevision.of(revision), false);
+        while (!pages.isFinished()) pages.next(16 << 10);
+
+        assertNotNull(cached.cachedRead(revision).get(hot));
     }
 
     @Test
