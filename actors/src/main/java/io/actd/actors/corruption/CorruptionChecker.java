@@ -245,6 +245,11 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     }
 
     private void onReadFailure() {
+        // The only voter reacts with an alarm, which would be lost before it has elected itself.
+        if (!member.status().hasLeader() && member.state().membership().voters().size() == 1) {
+            timers.startSingleTimer(Tick.READ_FAILURE, POLL_INTERVAL);
+            return;
+        }
         var reason = member.state().takeReadFailure();
         if (reason != null) onCorrupt(reason);
     }

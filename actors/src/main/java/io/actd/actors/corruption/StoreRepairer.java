@@ -49,6 +49,7 @@ final class StoreRepairer {
     void start(String reason) {
         var state = member.state();
         if (state.membership().voters().size() <= 1 && !member.isReplica()) {
+            LOG.error("local store is corrupt: {}; no other voter has a copy, so restore it from a backup", reason);
             raiseAlarm(member.memberId());
         } else if (!state.isCorrupt()) {
             LOG.error("local store is corrupt: {}; serving no clients until the leader's snapshot replaces it", reason);

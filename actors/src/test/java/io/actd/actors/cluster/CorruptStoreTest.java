@@ -153,6 +153,29 @@ class CorruptStoreTest {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void valueDamagedWhileStopped_isFoundByTheScrubAndRepairedUnderTheSameId() throws Exception {
+        try (var cluster = TestCluster.ofThree(dir, CorruptionCheckSettings.NONE)) {
+            var follower = cluster.follower();
+            var value = "v".repeat(1 << 20);
+            for (int i = 0; i < 40; i++) ok(follower.put("k" + i, value));
+            flush(follower);
+            var store = follower.api().state().store();
+            TestCluster.await("a checkpoint", () -> store.checkpoint().revision() > 0);
+            follower.stop();
+            cluster.network.close(follower.id);
+            follower.corruptFirstBlob();
+            cluster.network.drop(message -> message instanceof SnapshotChunk);
+
+            follower.start();
+            TestCluster.await("the scrub has found it", follower::isCorrupt);
+            cluster.network.heal();
+            TestCluster.await("the store is replaced", () -> !follower.isCorrupt());
+            assertEquals(value, follower.valueOf("k0"));
+        }
+    }
+
     private static void flush(TestMember member) {
         var flushed = new CompletableFuture<Boolean>();
         member.api().afterFlush(() -> flushed.complete(true));

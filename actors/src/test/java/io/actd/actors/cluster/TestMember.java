@@ -64,6 +64,7 @@ import io.actd.statemachine.testkit.Operations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
@@ -390,11 +391,21 @@ public final class TestMember {
 
     /** Overwrites the content of its blob files, as a failing disk might. */
     void corruptBlobFiles() throws IOException {
+        for (var file : blobFiles()) Files.write(file, new byte[(int) Files.size(file)], StandardOpenOption.WRITE);
+    }
+
+    /** Damages the oldest value that is in a blob file. */
+    void corruptFirstBlob() throws IOException {
+        Files.write(blobFiles().getFirst(), new byte[100], StandardOpenOption.WRITE);
+    }
+
+    private List<Path> blobFiles() throws IOException {
         try (var files = Files.walk(config.dataDir())) {
             var blobs = files.filter(file -> file.getParent().endsWith(BlobBackend.BLOBS))
+                    .sorted()
                     .toList();
             assertFalse(blobs.isEmpty());
-            for (var file : blobs) Files.write(file, new byte[(int) Files.size(file)], StandardOpenOption.WRITE);
+            return blobs;
         }
     }
 

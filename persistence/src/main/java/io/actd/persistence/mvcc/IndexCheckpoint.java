@@ -55,7 +55,7 @@ public final class IndexCheckpoint {
     private final Disk disk;
     private final List<WriteListener> listeners;
     /** The valid segments of the file. */
-    private List<Segment> segments;
+    private volatile List<Segment> segments;
     /** The {@link #writtenCost} that the checkpoint covers. */
     private long savedCost;
 
@@ -94,9 +94,10 @@ public final class IndexCheckpoint {
         return cost(store.added());
     }
 
-    /** Returns the revision of the checkpoint on disk, or -1 if there is none. */
+    /** Returns the revision of the checkpoint on disk, or -1 if there is none. Thread-safe. */
     public long revision() {
-        return segments.isEmpty() ? -1 : segments.getLast().trailer().revision();
+        var valid = segments;
+        return valid.isEmpty() ? -1 : valid.getLast().trailer().revision();
     }
 
     /** Returns how long to wait until {@link #step} has work, in nanoseconds, or -1 if it has none before the next flush. */

@@ -420,13 +420,15 @@ public final class MvccStore {
         damageListener = listener;
     }
 
-    /**
-     * Tells the listener if a failure is a wrong checksum or a missing file, and returns whether it is. A full disk is no reason to distrust
-     * the store.
-     */
+    /** Returns whether a failure is a wrong checksum or a missing file. A full disk is no reason to distrust the store. */
+    public static boolean isDamage(UncheckedIOException failure) {
+        return Throwables.getRootCause(failure) instanceof LogRollbackException;
+    }
+
+    /** Tells the listener if a failure {@linkplain #isDamage is damage}, and returns whether it is. */
     public boolean reportIfDamaged(UncheckedIOException failure) {
-        if (!(Throwables.getRootCause(failure) instanceof LogRollbackException damage)) return false;
-        damageListener.accept(String.valueOf(damage.getMessage()));
+        if (!isDamage(failure)) return false;
+        damageListener.accept(String.valueOf(Throwables.getRootCause(failure).getMessage()));
         return true;
     }
 

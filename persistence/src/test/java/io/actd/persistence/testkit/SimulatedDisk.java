@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -164,8 +165,14 @@ public final class SimulatedDisk implements Disk {
 
     /** Picks a random bit of a non-empty file, preferring non-zero bytes. Returns null if all files are empty. */
     public synchronized @Nullable Bit randomBit(RandomGenerator random) {
+        return randomBit(random, path -> true);
+    }
+
+    /** Like {@link #randomBit(RandomGenerator)}, in the files that the filter accepts. */
+    public synchronized @Nullable Bit randomBit(RandomGenerator random, Predicate<Path> filter) {
         Map<Path, SimulatedFile> files = new TreeMap<>();
         root.collectFiles(Path.of("/"), files);
+        files.keySet().removeIf(filter.negate());
         files.values().removeIf(file -> file.size() == 0);
         if (files.isEmpty()) return null;
         var file = List.copyOf(files.entrySet()).get(random.nextInt(files.size()));

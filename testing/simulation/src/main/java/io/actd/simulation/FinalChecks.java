@@ -47,7 +47,7 @@ final class FinalChecks {
         long applied = -1;
         for (var host : hosts) {
             var api = host.api();
-            if (api == null) return false;
+            if (api == null || api.state().isCorrupt()) return false;
             long appliedIndex = api.state().appliedIndex();
             if (applied != -1 && appliedIndex != applied) return false;
             applied = appliedIndex;

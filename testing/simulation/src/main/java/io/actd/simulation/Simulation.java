@@ -292,6 +292,7 @@ public final class Simulation {
         var coverage = CoverageCounters.of(history, recorder.leases());
         coverage.putAll(recorder.coverage());
         invariants.addTo(coverage);
+        for (var host : hosts) host.coverage().forEach((event, count) -> coverage.merge(event, count, Long::sum));
         if (managed != null) coverage.putAll(managed.checker.coverage());
         return coverage;
     }

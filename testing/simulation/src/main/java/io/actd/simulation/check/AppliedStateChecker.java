@@ -71,7 +71,7 @@ public final class AppliedStateChecker {
     public void afterStep() {
         for (var host : hosts) {
             var api = host.api();
-            if (api == null) continue;
+            if (api == null || api.state().isCorrupt()) continue;
             var state = api.state();
             var before = last.get(host);
             if (before != null && before.stateMachine() != state) before = null;
@@ -86,7 +86,8 @@ public final class AppliedStateChecker {
         try {
             checkChanges(host.name(), store, from);
         } catch (UncheckedIOException e) {
-            if (host.mayHaveFailedOnDisk(e.toString())) return; // the next step reads them again
+            // The next step reads them again, or the member replaces its store.
+            if (host.mayHaveFailedOnDisk(e.toString()) || MvccStore.isDamage(e)) return;
             throw e;
         }
         last.put(host, new Progress(state, state.appliedIndex(), store.revision()));

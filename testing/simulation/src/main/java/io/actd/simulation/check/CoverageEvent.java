@@ -8,6 +8,10 @@ public enum CoverageEvent {
     ENTRIES_REPLACED,
     /** A snapshot from the leader replaced a follower's log (§7). */
     SNAPSHOT_INSTALLED,
+    /** A member loaded its key index from a checkpoint. */
+    STARTED_FROM_CHECKPOINT,
+    /** A member that had started from a checkpoint found a damaged value. */
+    DAMAGE_FOUND_AFTER_START,
     /** A write has an unknown outcome, because its response was lost. */
     RESPONSE_LOST,
     /** A linearizable read succeeded. */

@@ -1,13 +1,17 @@
 package io.actd.simulation.cluster;
 
+import io.actd.persistence.backend.BlobBackend;
+import io.actd.persistence.backend.SplitBackend;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -208,10 +212,16 @@ public final class FaultyDisk implements SimulatedDisk.Time {
 
     /**
      * Flips a random bit; call while no process runs. Returns false if there are no files, or a bit is already flipped.
+     *
+     * @param repairable whether peers can repair a value that is found damaged after the start. If not, the checkpoint is deleted, so that
+     *     the start reads all values
      */
-    public boolean flipBit() {
-        var bit = isCorrupt() ? null : disk.randomBit(random);
+    public boolean flipBit(boolean repairable) {
+        if (isCorrupt()) return false;
+        var checkpointBit = disk.randomBit(random, path -> isIn(SplitBackend.CHECKPOINT, path));
+        var bit = checkpointBit != null && random.nextInt(4) == 0 ? checkpointBit : disk.randomBit(random);
         if (bit == null) return false;
+        if (!repairable && checkpointBit != null && isIn(BlobBackend.BLOBS, bit.file())) deleteCheckpoint(bit.file());
         flip(bit);
         flippedBit = bit;
         corruptByte = disk.byteOf(bit).orElseThrow();
@@ -229,6 +239,21 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         if (current.isPresent() && current.getAsInt() == corruptByte) flip(bit);
     }
 
+    private static boolean isIn(String directory, Path file) {
+        var parent = file.getParent();
+        return parent != null && parent.endsWith(directory);
+    }
+
+    private void deleteCheckpoint(Path blobFile) {
+        var directory = Objects.requireNonNull(blobFile.getParent()).resolveSibling(SplitBackend.CHECKPOINT);
+        try {
+            for (var file : disk.list(directory)) disk.delete(directory.resolve(file));
+            if (disk.exists(directory)) disk.syncDirectory(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private void flip(SimulatedDisk.Bit bit) {
         queue.trace().event(queue.now(), name, "flipped: " + bit);
         try {
@@ -244,8 +269,8 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     }
 
     /**
-     * Records that a member has opened its files. A bit that is still flipped is harmless, or the checkers will find
-     * wrong data.
+     * Records that a member has opened its files. A bit that is still flipped is harmless, or the scrub finds it, or
+     * the checkers will find wrong data.
      */
     void onFilesOpened() {
         flippedBit = null;

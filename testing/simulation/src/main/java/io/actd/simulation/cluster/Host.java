@@ -1,5 +1,6 @@
 package io.actd.simulation.cluster;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.Lists;
 import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.member.MemberApi;
@@ -9,6 +10,7 @@ import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.UsageException;
+import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.persistence.testkit.SimulatedDisk.Operation;
 import io.actd.protocol.api.Member;
@@ -16,11 +18,15 @@ import io.actd.protocol.extension.MembershipSettings;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.raft.LogRollbackException;
+import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +83,7 @@ public final class Host {
     private final Listener listener;
     private final Peers peers;
     private final FaultyDisk disk;
+    private final Map<CoverageEvent, Long> coverage = new EnumMap<>(CoverageEvent.class);
     private final HostClock clock = new HostClock();
     private final ClientPort clientPort = new ClientPort();
     private FlagTable flagTable = FLAG_TABLE;
@@ -228,6 +235,15 @@ public final class Host {
     /** Injects crashes into the current process and later ones. */
     public CrashInjector crashes() {
         return crashes;
+    }
+
+    /** How often the processes of this host have met the situations that only they can observe. */
+    public Map<CoverageEvent, Long> coverage() {
+        return coverage;
+    }
+
+    void count(CoverageEvent event) {
+        coverage.merge(event, 1L, Long::sum);
     }
 
     void trace(String event) {
@@ -471,6 +487,10 @@ public final class Host {
             stop(ExitCause.STOPPED);
             return;
         }
+        if (exited.hasOpenedFiles() && isDamage(failure)) { // an entry has read a damaged value
+            stop(ExitCause.KILLED);
+            return;
+        }
         if (exited.hasOpenedFiles() && isLogRollback(failure)) { // corruption found earlier is left to the operator
             discardData();
             return;
@@ -481,6 +501,12 @@ public final class Host {
         boolean rejected =
                 disk.isCorrupt() && !exited.hasOpenedFiles() && !mayHaveFailedOnDisk(String.valueOf(failure));
         onProcessExit(rejected ? ExitCause.START_REJECTED : ExitCause.EXITED, failure);
+    }
+
+    private static boolean isDamage(@Nullable Throwable failure) {
+        return failure != null
+                && Throwables.getCausalChain(failure).stream()
+                        .anyMatch(cause -> cause instanceof UncheckedIOException io && MvccStore.isDamage(io));
     }
 
     private static boolean isLogRollback(@Nullable Throwable failure) {

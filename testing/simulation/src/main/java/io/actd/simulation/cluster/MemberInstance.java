@@ -23,6 +23,7 @@ import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
+import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.SimulatedSystem;
 import io.actd.simulation.scheduler.VirtualProcess;
@@ -50,6 +51,8 @@ final class MemberInstance {
     private static final long WAL_SEGMENT_BYTES = 32 << 10;
 
     /** Small, so that the workload's records fill several files. */
+    private static final long SCRUB_NANOS = 500_000_000;
+
     private static final BlobBackend.Sizes BLOBS = new BlobBackend.Sizes(24, 2048, 8192);
 
     /** Roughly what a typical entry counts against the memory budget. */
@@ -290,6 +293,13 @@ final class MemberInstance {
 
     private void onOpened(MemberApi api) {
         opened.complete(api);
+        var store = api.state().store();
+        if (store.isLoadedFromCheckpoint()) host.count(CoverageEvent.STARTED_FROM_CHECKPOINT);
+        if (store.isLoadedFromCheckpoint() && host.disk().isCorrupt()) {
+            process.after(SCRUB_NANOS, "scrubbed?", () -> {
+                if (api.state().isCorrupt()) host.count(CoverageEvent.DAMAGE_FOUND_AFTER_START);
+            });
+        }
         host.disk().onFilesOpened();
         driver().onOpened(api);
         ready.thenRun(driver()::onCaughtUp);

@@ -96,8 +96,17 @@ public final class DiskCorruptions {
         if (busy || !host.isInService()) return;
         // Without a WAL, a corrupt identity counts as a lost disk, which two voters do not tolerate.
         if (host.isJoining() && hosts.stream().filter(Host::isInService).count() == 2) return;
+        // If every member had a damaged value, none could repair the others.
+        if (last != null && last.host.isInService() && !servesWithIntactStore(last.host)) return;
+        var api = host.api();
+        boolean repairable = api != null && api.state().membership().voters().size() >= 3;
         host.stop(cause);
-        if (host.disk().flipBit()) last = new Corruption(host, replace, asLearner, onStartRejected);
+        if (host.disk().flipBit(repairable)) last = new Corruption(host, replace, asLearner, onStartRejected);
+    }
+
+    private static boolean servesWithIntactStore(Host host) {
+        var api = host.api();
+        return api != null && !api.state().isCorrupt();
     }
 
     /** Starts the repair of a member that failed to start with corrupt files. */
