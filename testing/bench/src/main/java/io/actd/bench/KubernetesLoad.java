@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -50,6 +51,7 @@ final class KubernetesLoad implements AutoCloseable {
     private final Latencies latencies;
     private final Consumer<String> onViolation;
     private final List<Thread> threads = new ArrayList<>();
+    private final AtomicLong excusedFailures = new AtomicLong();
 
     private volatile ManagedChannel channel;
     private volatile boolean memberIsDown;
@@ -103,6 +105,11 @@ final class KubernetesLoad implements AutoCloseable {
         old.shutdownNow();
     }
 
+    /** The number of requests that have failed {@link #whileMemberIsDown}. */
+    long excusedFailures() {
+        return excusedFailures.get();
+    }
+
     /** Waits until the watch has delivered everything that was written so far. */
     void awaitWatch() {
         long revision = revision();
@@ -126,8 +133,8 @@ final class KubernetesLoad implements AutoCloseable {
         } catch (InterruptedException | StatusException | RuntimeException e) {
             if (stopped) return;
             boolean isStatus = e instanceof StatusException || e instanceof StatusRuntimeException;
-            if (isStatus && (memberIsDown || !connection.equals(channel))) return;
-            onViolation.accept(name + " failed: " + (isStatus ? e.getMessage() : e));
+            if (isStatus && (memberIsDown || !connection.equals(channel))) excusedFailures.incrementAndGet();
+            else onViolation.accept(name + " failed: " + (isStatus ? e.getMessage() : e));
         }
     }
 
@@ -263,7 +270,6 @@ final class KubernetesLoad implements AutoCloseable {
     @Override
     public void close() {
         stopped = true;
-        latencies.end();
         threads.forEach(Thread::interrupt);
         channel.shutdownNow();
     }

@@ -81,7 +81,7 @@ final class LargeRun {
     private final AtomicLong leastFreeBytes = new AtomicLong(Long.MAX_VALUE);
     private final AtomicLong samples = new AtomicLong();
     private final AtomicLong violationCount = new AtomicLong();
-    private final List<String> violations = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<String> violations = new CopyOnWriteArrayList<>();
 
     LargeRun(Settings settings, Path workDir, PrintStream out) throws IOException {
         this.settings = settings;
@@ -142,6 +142,7 @@ final class LargeRun {
                     load.awaitWatch();
                 });
                 addTime("load, including the steps above", loadNanos);
+                log(load.excusedFailures() + " requests failed while the member was down after the kill");
             }
         }
         return Optional.ofNullable(saved.get());
@@ -293,7 +294,11 @@ final class LargeRun {
             step.run();
             return true;
         } catch (Exception | AssertionError e) {
-            violation(name + " failed: " + Throwables.getRootCause(e));
+            // This is reported even if the load has filled the list.
+            var message = name + " failed: " + Throwables.getRootCause(e);
+            violationCount.incrementAndGet();
+            violations.add(message);
+            log("VIOLATION: " + message);
             return false;
         }
     }
@@ -312,9 +317,8 @@ final class LargeRun {
     }
 
     private void violation(String message) {
-        if (violationCount.incrementAndGet() > MAX_PRINTED_VIOLATIONS) return;
-        violations.add(message);
-        log("VIOLATION: " + message);
+        violationCount.incrementAndGet();
+        if (violations.size() < MAX_PRINTED_VIOLATIONS && violations.addIfAbsent(message)) log("VIOLATION: " + message);
     }
 
     private void sample() {
@@ -334,6 +338,7 @@ final class LargeRun {
             leastFreeBytes.accumulateAndGet(free, Math::min);
             if (samples.incrementAndGet() % SAMPLES_PER_LINE != 0) return;
             var work = pods.written() < settings.size.keys() ? pods.written() + " keys" : latencies.progress();
+            if (violationCount.get() > 0) work += ", " + violationCount + " violations";
             log(latencies.phase() + ": " + work + memory + ", " + Comparison.number(free / 1e9) + " GB free");
         } catch (IOException e) {
             violation("cannot read the memory or the disk: " + e);
@@ -354,7 +359,7 @@ final class LargeRun {
         }
         out.println();
         out.println(new Table(List.of("step", "s"), times).markdown());
-        out.println(latencies.table().markdown());
+        out.println(latencies.drain().markdown());
         out.println(new Table(List.of("process", "peak anonymous memory, MiB"), memory).markdown());
         long usedBytes = Math.max(0, freeBytesBefore - leastFreeBytes.get());
         out.println("The free disk space fell by at most " + Comparison.number(usedBytes / 1e9) + " GB.");

@@ -51,9 +51,8 @@ class KubernetesLoadTest {
     }
 
     private void awaitRequests() {
-        long wanted = latencies.succeeded() + 100;
-        Polling.await(
-                "requests", TIMEOUT, () -> Optional.of(latencies.succeeded()).filter(count -> count >= wanted));
+        long wanted = latencies.count() + 100;
+        Polling.await("requests", TIMEOUT, () -> Optional.of(latencies.count()).filter(count -> count >= wanted));
     }
 
     private String awaitViolation(Predicate<String> matches) {
