@@ -42,7 +42,7 @@ record HistorySize(long bytes, long heapBytes) {
     static void forEach(MvccStore store, KeyRange range, BiConsumer<ByteString, HistorySize> action) {
         long compacted = store.compactedRevision();
         if (compacted == store.revision()) return;
-        for (var keys = store.keys(range).ascending(); keys.next(); ) {
+        for (var keys = store.keys(range).ascendingWithHistoryAfter(compacted); keys.next(); ) {
             var history = keys.history();
             if (history.size() == 1 || history.main(history.size() - 1) <= compacted) continue;
             var key = ByteString.copyFrom(keys.key());

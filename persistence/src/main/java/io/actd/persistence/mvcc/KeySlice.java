@@ -158,6 +158,14 @@ public final class KeySlice {
         return ascending(node -> true);
     }
 
+    /**
+     * Like {@link #ascending()}, but may skip the keys that have only one change, or none after a revision. Its cost depends
+     * on the number of the other keys, and not on the size of the slice.
+     */
+    public Cursor ascendingWithHistoryAfter(long revision) {
+        return ascending(node -> node.compactableAt != Long.MAX_VALUE && node.lastChange > revision);
+    }
+
     /** Like {@link #ascending()}, but skips the subtrees that the filter rejects. */
     Cursor ascending(Predicate<KeyNode> filter) {
         return new Cursor(false, filter);

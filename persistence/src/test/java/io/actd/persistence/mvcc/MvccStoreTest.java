@@ -14,6 +14,8 @@ import io.actd.persistence.mvcc.StoreModel.Op;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.mvcc.Event;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -64,6 +66,21 @@ final class MvccStoreTest {
         member.compactAll();
         assertEquals(3, member.store.hashKv(4).compactRevision());
         assertNull(member.store.hashKv(3).error());
+    }
+
+    @Test
+    void keysWithRecentHistory_areFoundWithoutVisitingMostOthers() {
+        for (int i = 0; i < 5000; i++) put("key" + i, "v");
+        for (int i = 0; i < 5000; i += 50) put("key" + i, "earlier");
+        long revision = member.store.revision();
+        put("key1234", "recent");
+        delete("key4321");
+        var visited = new ArrayList<String>();
+        var all = member.store.keys(KeyRange.ofPrefix(ByteString.EMPTY));
+        for (var keys = all.ascendingWithHistoryAfter(revision); keys.next(); )
+            visited.add(new String(keys.key(), StandardCharsets.UTF_8));
+        assertTrue(visited.containsAll(List.of("key1234", "key4321")));
+        assertTrue(visited.size() < 500, visited.size() + " keys");
     }
 
     @Test
