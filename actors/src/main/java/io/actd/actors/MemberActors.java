@@ -120,10 +120,11 @@ final class MemberActors {
                 files.state(),
                 files.stores(),
                 environment,
-                SnapshotSettings.DEFAULTS,
+                SnapshotSettings.of(dependencies.storage().snapshotChunkBytes()),
                 metrics.snapshots());
         this.receiver =
                 spawnCritical(SnapshotReceiver.create(snapshots), "snapshot-receiver", StoreFlusher.dispatcher());
+        files.wal().setSnapshotSize(() -> files.state().store().sizeInUseBytes());
         var walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", StoreFlusher.dispatcher());
         var raftNode = spawnCritical(
                 RaftNode.create(raftNodeDependencies(snapshots, walReader)),

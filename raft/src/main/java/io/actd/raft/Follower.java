@@ -228,7 +228,9 @@ final class Follower implements Role {
         SnapshotMetadata snapshot = request.snapshot();
         checkNoConflictWithCommitted(snapshot.id());
         if (snapshot.index() > state.commitIndex() && !state.log().matches(snapshot.id())) {
-            state.install(snapshot, request.from()); // acknowledged once it is installed
+            // The snapshot is acknowledged once it is installed. Until then, a repeated request gets the old position
+            // as its response, which tells the leader to keep waiting.
+            if (!state.install(snapshot, request.from())) acknowledgeDurable(request.from(), state.commitIndex());
             return;
         }
         // The log already covers the snapshot, which therefore only advances the commit index.

@@ -63,6 +63,9 @@ final class Progress {
 
     private int ticksSinceDelivery;
 
+    /** The peer has received a snapshot, and has not yet reached the entries that the leader has in memory. */
+    private boolean catchingUp;
+
     Progress(RaftConfig config, long nextIndex) {
         this.window = new InflightWindow(config.maxInflightMessages(), config.maxInflightBytes());
         this.nextIndex = nextIndex;
@@ -168,10 +171,12 @@ final class Progress {
     void onAccepted(long index, long firstIndex) {
         matchIndex = Math.max(matchIndex, index);
         nextIndex = Math.max(nextIndex, matchIndex + 1);
+        if (matchIndex + 1 >= firstIndex) catchingUp = false;
         switch (mode) {
             case PROBE -> becomeReplicate();
             case REPLICATE -> window.acknowledge(index);
             case SNAPSHOT -> {
+                ticksSinceDelivery = 0; // the peer is still loading the snapshot
                 if (matchIndex + 1 >= firstIndex || (delivered != null && matchIndex >= delivered.index())) {
                     becomeReplicate();
                 }
@@ -240,16 +245,20 @@ final class Progress {
         window.clear();
     }
 
-    /** The peer still needs the entries after this index; {@link Long#MAX_VALUE} if it is inactive. */
+    /**
+     * The peer still needs the entries after this index; {@link Long#MAX_VALUE} if it is inactive. A peer that is catching up
+     * after a snapshot may be inactive for a while, because it would otherwise need a second one.
+     */
     long retainAfterIndex() {
         if (mode == Mode.SNAPSHOT) {
             return snapshotFromIndex;
         }
-        return recentlyActive || previouslyActive ? matchIndex : Long.MAX_VALUE;
+        return recentlyActive || previouslyActive || catchingUp ? matchIndex : Long.MAX_VALUE;
     }
 
     void delivered(SnapshotMetadata snapshot) {
         delivered = snapshot;
+        catchingUp = true;
         ticksSinceDelivery = 0;
     }
 

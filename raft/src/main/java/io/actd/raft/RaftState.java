@@ -255,12 +255,18 @@ final class RaftState {
 
     // ---- snapshots
 
-    /** §7: requests installation of the received snapshot. No entries are emitted until it succeeds or is abandoned. */
-    void install(SnapshotMetadata snapshot, long leader) {
-        if (installing == null || installing.index() < snapshot.index()) {
-            installing = snapshot;
-            step.addIoRequest(new Effect.InstallSnapshot(snapshot, leader));
+    /**
+     * §7: requests installation of the received snapshot. No entries are emitted until it succeeds or is abandoned.
+     *
+     * @return false if this snapshot or a newer one is already being installed
+     */
+    boolean install(SnapshotMetadata snapshot, long leader) {
+        if (installing != null && installing.index() >= snapshot.index()) {
+            return false;
         }
+        installing = snapshot;
+        step.addIoRequest(new Effect.InstallSnapshot(snapshot, leader));
+        return true;
     }
 
     void onSnapshotAbandoned() {

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /** Replicates the leader's log (§5.3): tracks each peer's progress and decides what to send to it. */
 final class Replication {
-    /** Election timeouts after which a peer that received a snapshot but has not acknowledged it is probed again. */
+    /** Election timeouts after which a peer that received a snapshot is probed again, unless it responds that it is installing it. */
     private static final int INSTALL_ELECTION_TIMEOUTS = 10;
 
     /** Snapshots that are sent to learners at a time. Each takes memory, and bandwidth of the disk and the network. */

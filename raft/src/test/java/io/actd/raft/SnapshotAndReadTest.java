@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** §7 and §8 of the Raft paper, and thesis §6.4: one test per statement. */
 class SnapshotAndReadTest {
@@ -153,6 +155,20 @@ class SnapshotAndReadTest {
         assertEquals(2, node.lastSent(AppendEntries.class).entries().size());
     }
 
+    // etcd#5317: a large store takes longer to load than any fixed timeout.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void snapshotNotAcknowledgedForLong_isSentAgainUnlessThePeerIsInstallingIt(boolean installing) {
+        var node = leaderWithCompactedLog();
+        node.receive(node.rejects(3, 0, EntryId.ZERO));
+        node.on(new Event.SnapshotSent(3, new SnapshotMetadata(3, 1, SingleNodeFixture.THREE), true));
+        for (int tick = 0; tick < 150; tick++) {
+            node.tick(1).receive(new HeartbeatResponse(2, 1, 1, 0)).receive(new HeartbeatResponse(3, 1, 1, 0));
+            if (installing) node.receive(node.ack(3, 0));
+        }
+        assertEquals(installing ? 1 : 2, node.seen(Effect.SendSnapshot.class).size());
+    }
+
     // §7: the follower replaces its state with the snapshot and discards its log, which lacks the snapshot's last
     // entry.
     @Test
@@ -160,7 +176,11 @@ class SnapshotAndReadTest {
         var node = SingleNodeFixture.inTerm(3, 1, 1);
         node.receive(install(node, SNAPSHOT)).receive(install(node, SNAPSHOT));
         assertEquals(List.of(new Effect.InstallSnapshot(SNAPSHOT, 2)), node.seen(Effect.InstallSnapshot.class));
-        assertTrue(node.sent(AppendEntriesResponse.class).isEmpty());
+        assertEquals(
+                List.of(0L),
+                node.sent(AppendEntriesResponse.class).stream()
+                        .map(AppendEntriesResponse::matchIndex)
+                        .toList());
         node.on(new Event.SnapshotInstalled(SNAPSHOT));
         assertEquals(id(2, 5), node.raft.lastEntry());
         assertEquals(5, node.raft.commitIndex());

@@ -185,6 +185,18 @@ class WalCatchUpTest {
     }
 
     @Test
+    void peerSilentAfterItsSnapshot_entriesAreRetainedUntilItHasCaughtUp() {
+        var node = leader(0);
+        node.receive(node.rejects(3, 0, EntryId.ZERO));
+        node.on(new Event.SnapshotSent(3, new SnapshotMetadata(4, 1, SingleNodeFixture.THREE), true));
+        for (long match : new long[] {4, 6}) {
+            node.receive(node.ack(3, match)).propose("a").receive(node.ack(2, 7));
+            for (int tick = 0; tick < 30; tick++) node.tick(1).receive(new HeartbeatResponse(2, 1, 1, 0));
+            assertEquals(match == 4 ? 4 : 7, node.raft.retainAfterIndex());
+        }
+    }
+
+    @Test
     void snapshotInstalled_laterEntriesAreReadFromDisk() {
         var node = leader(0).purge();
         node.receive(node.rejects(3, 0, EntryId.ZERO));

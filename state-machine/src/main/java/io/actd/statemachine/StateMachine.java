@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.protocol.Feature;
@@ -74,6 +75,10 @@ public final class StateMachine implements AutoCloseable {
         }
     }
 
+    /** The largest key index that stays in use while the store that replaces it is loaded. */
+    public static final MemoryBudgets.Part REPLACED_INDEX =
+            new MemoryBudgets.Part(MemoryBudgets.Budget.STATE, "replaced-index", 5, Integer.MAX_VALUE);
+
     private final Environment environment;
     private final Options options;
     private final ResponseHeaders headers;
@@ -142,9 +147,27 @@ public final class StateMachine implements AutoCloseable {
         }
     }
 
-    /** Loads another store, so that it can be {@link #install installed}. Blocking I/O. */
+    /**
+     * Loads another store, so that it can be {@link #install installed}. If the current key index is larger than
+     * {@link #REPLACED_INDEX}, it is freed first, and the member {@link #awaitsInstall awaits the installation}. Blocking I/O.
+     */
     public LoadedStore load(BufferedBackend other) {
+        synchronized (this) {
+            if (store().indexBytes() > environment.memory().of(REPLACED_INDEX).limitBytes()) store().releaseIndex();
+        }
         return new LoadedStore(AppliedState.load(other, environment, options, headers));
+    }
+
+    /** Returns whether the current store has no key index any more. It cannot be read or applied to until a newer one is installed. */
+    public boolean awaitsInstall() {
+        return store().isIndexReleased();
+    }
+
+    /** Runs a task that applies entries, unless the store is corrupt or {@link #awaitsInstall}. Returns whether it has run. */
+    public synchronized boolean runIfWritable(Runnable task) {
+        if (isCorrupt() || awaitsInstall()) return false;
+        task.run();
+        return true;
     }
 
     /**

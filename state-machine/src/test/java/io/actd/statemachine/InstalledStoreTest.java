@@ -111,8 +111,7 @@ class InstalledStoreTest {
                 restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
             } while (!chunk.last());
         }
-        var backend = stores.open(StoreDirectories.nameOf(snapshot.metadata().index()))
-                .backend();
+        var backend = stores.open(stores.takePending()).backend();
         return behind.load(new BufferedBackend(backend, environment.failpoints()));
     }
 

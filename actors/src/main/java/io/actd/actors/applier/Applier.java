@@ -177,8 +177,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     private void applyCommitted() {
         // A snapshot that replaced a corrupt store may already contain some of these entries.
         while (!committed.isEmpty() && committed.peek().index() <= state.appliedIndex()) committed.remove();
-        while (!committed.isEmpty() && !isBufferFull() && !state.isCorrupt()) {
-            applyBatch();
+        while (!committed.isEmpty() && !isBufferFull() && state.runIfWritable(this::applyBatch)) {
             releaseReads();
             recordMemory();
             if (unflushed.usedBytes() > FLUSH_BYTES) flush();

@@ -64,13 +64,15 @@ final class MessageCodec {
                         .setMetadata(encode(m.metadata()))
                         .setSeq(m.seq())
                         .setLast(m.last())
-                        .setData(m.bytes()));
+                        .setData(m.bytes())
+                        .setTotalBytes(m.totalBytes()));
             case PeerMessage.SnapshotAck m ->
                 out.setSnapshotAck(PeerProto.SnapshotAck.newBuilder()
                         .setTransferId(m.transferId())
                         .setNextSeq(m.nextSeq())
                         .setComplete(m.complete())
-                        .setError(m.failure()));
+                        .setError(m.failure())
+                        .setResumeAfter(m.resumeAfter()));
             case LeaderRequest m -> out.setLeaderRequest(encode(m));
             case PeerMessage.LeaderResponse m -> out.setLeaderResponse(encode(m));
             case PeerMessage.LeaderBatch m -> {
@@ -253,12 +255,19 @@ final class MessageCodec {
             case SNAPSHOT_CHUNK -> {
                 var m = in.getSnapshotChunk();
                 yield new PeerMessage.SnapshotChunk(
-                        from, to, m.getTransferId(), decode(m.getMetadata()), m.getSeq(), m.getLast(), m.getData());
+                        from,
+                        to,
+                        m.getTransferId(),
+                        decode(m.getMetadata()),
+                        m.getSeq(),
+                        m.getLast(),
+                        m.getData(),
+                        m.getTotalBytes());
             }
             case SNAPSHOT_ACK -> {
                 var m = in.getSnapshotAck();
                 yield new PeerMessage.SnapshotAck(
-                        from, to, m.getTransferId(), m.getNextSeq(), m.getComplete(), m.getError());
+                        from, to, m.getTransferId(), m.getNextSeq(), m.getComplete(), m.getError(), m.getResumeAfter());
             }
             case LEADER_REQUEST ->
                 new LeaderRequest(from, to, in.getLeaderRequest().getId(), decode(in.getLeaderRequest()));

@@ -62,9 +62,17 @@ public sealed interface PeerMessage {
      * @param seq position of the chunk, from 0
      * @param last whether this is the final chunk
      * @param bytes at most {@link #MAX_CHUNK_BYTES}
+     * @param totalBytes the approximate size of all keys and values in the snapshot; 0 if not reported
      */
     record SnapshotChunk(
-            long from, long to, long transferId, SnapshotMetadata metadata, long seq, boolean last, ByteString bytes)
+            long from,
+            long to,
+            long transferId,
+            SnapshotMetadata metadata,
+            long seq,
+            boolean last,
+            ByteString bytes,
+            long totalBytes)
             implements PeerMessage {
         /** Throws {@link IllegalArgumentException} if the data exceeds {@link #MAX_CHUNK_BYTES}. */
         public SnapshotChunk {
@@ -89,8 +97,10 @@ public sealed interface PeerMessage {
      * @param nextSeq the chunk that the receiver expects next
      * @param complete whether the whole snapshot has arrived, was verified and is durable
      * @param failure why the transfer was aborted; empty otherwise
+     * @param resumeAfter the key of the newest revision that the receiver has from an interrupted transfer; empty if none
      */
-    record SnapshotAck(long from, long to, long transferId, long nextSeq, boolean complete, String failure)
+    record SnapshotAck(
+            long from, long to, long transferId, long nextSeq, boolean complete, String failure, ByteString resumeAfter)
             implements PeerMessage {}
 
     /**

@@ -108,8 +108,11 @@ final class EffectExecutor {
     }
 
     private void persist(Effect.Persist persist, RaftStatus status) {
-        if (status.isLeader())
+        if (status.isLeader()) {
             leaseChanges.onAppended(persist.entries(), dependencies.state().appliedIndex());
+            if (!persist.entries().isEmpty())
+                senders.onAppended(persist.entries().getFirst().index());
+        }
         wal.add(persist);
     }
 

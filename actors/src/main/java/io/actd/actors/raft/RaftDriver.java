@@ -266,6 +266,7 @@ final class RaftDriver {
 
     private void onApplied(Applier.AppliedTo applied) {
         feed(new Event.Applied(applied.index()));
+        effects.senders.onApplied(applied.index());
         if (applied.membership() == null) return;
         effects.notifier.flush(); // while a removed member is still reachable
         feed(new Event.MembershipApplied(applied.index(), applied.membership()));

@@ -1,14 +1,15 @@
 package io.actd.actors.snapshot;
 
+import com.google.protobuf.ByteString;
 import io.actd.actors.applier.ReceivedSnapshot;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.environment.ProgressReporter;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.snapshot.CorruptSnapshotException;
 import io.actd.statemachine.snapshot.SnapshotRestorer;
-import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -28,8 +29,9 @@ import org.slf4j.event.Level;
  *
  * <p>Senders: the peer message router sends {@link Chunk}, the {@code RaftNode} {@link Open}, the
  * {@code CorruptionChecker} {@link OpenLast}. Bounds: one transfer at a time, limited by its sender's window; a newer
- * transfer replaces it (D18). Failures: if a transfer fails, its sender is notified and the partial data is deleted; if
- * this actor fails, the member stops. Runs on the blocking dispatcher.
+ * transfer replaces it (D18). Failures: if a transfer is interrupted, its store is kept and the next transfer resumes in
+ * it. If the data is corrupt or cannot be written, the sender is notified and the store is deleted. If this actor fails,
+ * the member stops. Runs on the blocking dispatcher.
  */
 public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotReceiver.Command> {
     /** The messages of the receiver. */
@@ -63,7 +65,16 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     public record Unavailable(SnapshotMetadata metadata) implements OpenResponse {}
 
     private record IncomingSnapshot(
-            long from, long transferId, SnapshotMetadata metadata, SnapshotRestorer restorer, long startNanos) {}
+            long from,
+            long transferId,
+            SnapshotMetadata metadata,
+            SnapshotRestorer restorer,
+            ProgressReporter progress,
+            long startNanos) {
+        boolean contains(SnapshotChunk chunk) {
+            return from == chunk.from() && transferId == chunk.transferId();
+        }
+    }
 
     /** A completely received, durable snapshot. Its backend stays open, since it is likely to be installed soon. */
     private record CompleteSnapshot(SnapshotMetadata metadata, Backend backend) {}
@@ -117,8 +128,8 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     @Override
     public Behavior<Command> onSignal(Signal signal) {
         if (signal instanceof PostStop) {
-            abort(current);
-            if (complete != null) complete.backend().close();
+            interrupt();
+            closeComplete();
             if (opened != null && !isApplied(opened.metadata()))
                 opened.snapshot().state().close();
         }
@@ -130,7 +141,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     private void onChunk(SnapshotChunk chunk) {
         if (isAvailable(chunk.metadata())) {
             acknowledge(chunk, chunk.seq() + 1, true);
-        } else if (current != null && current.from == chunk.from() && current.transferId == chunk.transferId()) {
+        } else if (current != null && current.contains(chunk)) {
             accept(current, chunk);
         } else if (chunk.transferId() <= lastTransferIds.getOrDefault(chunk.from(), 0L)) {
             reject(chunk, "transfer is obsolete");
@@ -154,22 +165,30 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     }
 
     private void begin(SnapshotChunk first) {
-        abort(current);
-        current = null;
+        interrupt();
+        closeComplete();
         lastTransferIds.put(first.from(), first.transferId());
         dependencies.metrics().onReceiveStarted(first.from());
+        var metadata = first.metadata();
+        SnapshotRestorer restorer;
         try {
-            if (complete != null
-                    && complete.metadata().index() == first.metadata().index()) removeComplete();
-            var restorer = dependencies.stores().newRestorer(dependencies.self().clusterId(), first.metadata());
-            current = new IncomingSnapshot(first.from(), first.transferId(), first.metadata(), restorer, now());
-            nextSeq = 0;
-            log(Level.INFO, first.metadata(), "receiving database snapshot");
-            accept(current, first);
+            restorer = dependencies.stores().newRestorer(dependencies.self().clusterId(), metadata);
         } catch (UncheckedIOException e) {
-            if (current == null) dependencies.metrics().onReceiveFailed(first.from());
+            dependencies.metrics().onReceiveFailed(first.from());
             reject(first, "failed to start receiving: " + e.getMessage());
+            return;
         }
+        var progress = new ProgressReporter(
+                dependencies.environment().clock(),
+                "receiving database snapshot",
+                ProgressReporter.Unit.BYTES,
+                first.totalBytes(),
+                line -> log(Level.INFO, metadata, line));
+        current = new IncomingSnapshot(first.from(), first.transferId(), metadata, restorer, progress, now());
+        nextSeq = 0;
+        log(Level.INFO, metadata, "receiving database snapshot");
+        if (restorer.resumeAfter() != null) log(Level.INFO, metadata, "resuming an interrupted snapshot transfer");
+        accept(current, first);
     }
 
     private void accept(IncomingSnapshot transfer, SnapshotChunk chunk) {
@@ -177,20 +196,22 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         if (chunk.seq() == nextSeq) {
             long startNanos = now();
             try {
+                long before = transfer.restorer.recordBytes();
                 transfer.restorer.add(chunk.bytes().asReadOnlyByteBuffer(), chunk.last());
+                transfer.progress.add(transfer.restorer.recordBytes() - before);
                 nextSeq++;
             } catch (CorruptSnapshotException | UncheckedIOException e) {
-                abort(transfer);
-                current = null;
                 reject(chunk, String.valueOf(e.getMessage()));
+                interrupt();
+                deletePendingUpTo(Long.MAX_VALUE);
                 return;
             }
             if (chunk.last()) {
                 dependencies
                         .metrics()
                         .onReceiveSucceeded(chunk.from(), now() - transfer.startNanos, now() - startNanos);
-                finish(transfer);
                 acknowledge(chunk, nextSeq, true);
+                finish(transfer);
                 return;
             }
         }
@@ -199,7 +220,6 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
 
     private void finish(IncomingSnapshot transfer) {
         current = null;
-        removeComplete();
         complete = new CompleteSnapshot(transfer.metadata, transfer.restorer.takeBackend());
         log(Level.INFO, transfer.metadata, "received and saved database snapshot");
     }
@@ -215,7 +235,11 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
 
     private void sendAck(SnapshotChunk chunk, long nextSeq, boolean finished, String failure) {
         long self = dependencies.self().memberId();
-        dependencies.peers().send(new SnapshotAck(self, chunk.from(), chunk.transferId(), nextSeq, finished, failure));
+        var kept = current != null && current.contains(chunk) ? current.restorer.resumeAfter() : null;
+        var resumeAfter = kept == null ? ByteString.EMPTY : ByteString.copyFrom(kept);
+        dependencies
+                .peers()
+                .send(new SnapshotAck(self, chunk.from(), chunk.transferId(), nextSeq, finished, failure, resumeAfter));
     }
 
     // ---- opening
@@ -249,12 +273,16 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
                     .load(new BufferedBackend(
                             backend, dependencies.environment().failpoints()));
             if (loaded.snapshotMetadata().id().equals(metadata.id()))
-                return new ReceivedSnapshot(StoreDirectories.nameOf(metadata.index()), loaded);
+                return new ReceivedSnapshot(dependencies.stores().takePending(), loaded);
             loaded.close();
         } catch (UncheckedIOException e) {
             getContext().getLog().error("failed to load received snapshot at index {}", metadata.index(), e);
             backend.close();
         }
+        deletePendingUpTo(Long.MAX_VALUE);
+        if (dependencies.state().awaitsInstall())
+            throw new IllegalStateException(
+                    "the snapshot cannot be loaded, and only a restart can reload the local store");
         return null;
     }
 
@@ -262,36 +290,35 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
 
     private void onTick() {
         if (opened != null && isApplied(opened.metadata())) opened = null;
-        if (complete != null && isApplied(complete.metadata())) removeComplete();
+        if (complete != null && isApplied(complete.metadata())) closeComplete();
+        if (current == null && complete == null)
+            deletePendingUpTo(dependencies.state().appliedIndex());
         if (now() - lastChunkNanos > dependencies.settings().idleTimeout().toNanos()) {
             // No delayed chunk can arrive by now, and a leader whose clock was set back must eventually be accepted
             // again.
             lastTransferIds.clear();
-            if (current == null) return;
-            log(Level.INFO, current.metadata, "timed out waiting for snapshot chunk");
-            abort(current);
-            current = null;
+            if (current != null) log(Level.INFO, current.metadata, "timed out waiting for snapshot chunk");
+            interrupt();
         }
     }
 
-    private void removeComplete() {
-        if (complete == null) return;
-        complete.backend().close();
-        remove(complete.metadata());
+    private void closeComplete() {
+        if (complete != null) complete.backend().close();
         complete = null;
     }
 
-    private void abort(@Nullable IncomingSnapshot transfer) {
-        if (transfer == null) return;
-        dependencies.metrics().onReceiveFailed(transfer.from);
-        transfer.restorer.close();
-        remove(transfer.metadata);
+    /** Ends the current transfer, if there is one, and keeps its store. */
+    private void interrupt() {
+        if (current == null) return;
+        dependencies.metrics().onReceiveFailed(current.from);
+        current.restorer.close();
+        current = null;
     }
 
-    /** Deletes a received snapshot. If that fails, the next startup deletes it. */
-    private void remove(SnapshotMetadata metadata) {
+    /** If the deletion fails, it is repeated after the next start. */
+    private void deletePendingUpTo(long index) {
         try {
-            dependencies.stores().delete(StoreDirectories.nameOf(metadata.index()));
+            dependencies.stores().deletePendingUpTo(index);
         } catch (UncheckedIOException e) {
             getContext().getLog().warn("failed to delete received snapshot", e);
         }

@@ -1,14 +1,17 @@
 package io.actd.actors.snapshot;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.actd.actors.api.LogMemory;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
+import io.actd.persistence.environment.ProgressReporter;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.snapshot.SnapshotEncoder;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -22,7 +25,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * Sends one snapshot to one peer, chunk by chunk.
  *
  * <p>Senders: {@link SnapshotSenders} forwards the receiver's acknowledgements. Bounds: one window of chunks is in
- * flight and buffered for resending, and the store is read at a limited rate. Failures: if the transfer fails or the
+ * flight and buffered for resending, and the {@link SnapshotPacer} limits the rate. As in TCP's slow start, the window
+ * begins with one chunk, grows with each acknowledged one, and begins again after a timeout. Failures: if the transfer fails or the
  * receiver times out, it is reported as undelivered, and the Raft core retries after the peer's next heartbeat
  * response. Runs on the blocking dispatcher.
  */
@@ -56,6 +60,9 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     /** Timers fire late. The sender may catch up on this much delay: two scheduler ticks. */
     private static final long CREDIT_NANOS = Duration.ofMillis(20).toNanos();
 
+    /** The memory for unsent messages must have room for the windows of several transfers. */
+    private static final int WINDOWS_IN_BUDGET = 4;
+
     private final TimerScheduler<Command> timers;
     private final SnapshotDependencies source;
     private final SnapshotSettings settings;
@@ -63,10 +70,17 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     private final long transferId;
     private final ActorRef<Finished> owner;
     private final SnapshotEncoder encoder;
-    private final Deque<SnapshotChunk> unacknowledged = new ArrayDeque<>();
-    private final boolean throttled;
+    private final SnapshotPacer pacer;
+    private final ProgressReporter progress;
+    private final Deque<SnapshotChunk> inFlight = new ArrayDeque<>();
+
+    /** The chunks that have timed out and wait to be sent again. They follow those in flight. */
+    private final Deque<SnapshotChunk> lost = new ArrayDeque<>();
+
+    private final long maxWindowChunks;
     private final long storeBytes;
     private final long startNanos;
+    private long windowChunks = 1;
     private long nextSeq;
     private boolean allRead;
     private long lastAckNanos;
@@ -81,7 +95,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
             SnapshotDependencies source,
             long peer,
             long transferId,
-            boolean throttled,
+            SnapshotPacer pacer,
             ActorRef<Finished> owner) {
         super(context);
         context.setLoggerName(SnapshotSender.class); // otherwise Pekko names the logger after the timer
@@ -92,8 +106,16 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         this.transferId = transferId;
         this.owner = owner;
         this.encoder = SnapshotEncoder.of(source.state(), source.self().clusterId(), settings.chunkBytes());
-        this.throttled = throttled;
-        this.storeBytes = source.state().maintenance().dbSizeBytes();
+        this.pacer = pacer;
+        long windowBytes = source.environment().memory().of(LogMemory.UNSENT).limitBytes() / WINDOWS_IN_BUDGET;
+        this.maxWindowChunks = Math.clamp(windowBytes / settings.chunkBytes(), 1, settings.windowChunks());
+        this.storeBytes = source.state().maintenance().dbSizeInUseBytes();
+        this.progress = new ProgressReporter(
+                source.environment().clock(),
+                "sending database snapshot",
+                ProgressReporter.Unit.BYTES,
+                storeBytes,
+                line -> log(line, ""));
         this.startNanos = now();
         this.lastAckNanos = startNanos;
         this.lastSendNanos = startNanos;
@@ -108,12 +130,11 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
      *
      * @param transferId higher than the ids of all earlier transfers from this member, including those of earlier
      *     processes
-     * @param throttled whether to limit the rate as configured, to reduce the impact on clients
      */
     static Behavior<Command> create(
-            SnapshotDependencies source, long peer, long transferId, boolean throttled, ActorRef<Finished> owner) {
+            SnapshotDependencies source, long peer, long transferId, SnapshotPacer pacer, ActorRef<Finished> owner) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            var sender = new SnapshotSender(context, timers, source, peer, transferId, throttled, owner);
+            var sender = new SnapshotSender(context, timers, source, peer, transferId, pacer, owner);
             sender.fillWindow();
             return sender;
         }));
@@ -141,15 +162,15 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
 
     private Behavior<Command> fillWindow() {
         long now = now();
-        while (unacknowledged.size() < settings.windowChunks() && !allRead) {
+        while (inFlight.size() < windowChunks && !lost.isEmpty()) send(lost.removeFirst());
+        while (inFlight.size() < windowChunks && !allRead) {
             if (nextReadNanos - now > 0) {
                 timers.startSingleTimer(ResumeReading.INSTANCE, Duration.ofNanos(nextReadNanos - now));
                 return this;
             }
-            long pause = throttled ? settings.nanosPerChunk(storeBytes, now - startNanos) : 0;
-            nextReadNanos = Math.max(nextReadNanos, now - CREDIT_NANOS) + pause;
+            nextReadNanos = Math.max(nextReadNanos, now - CREDIT_NANOS) + pacer.intervalNanos(now);
             try {
-                send(encoder.next(), now);
+                send(readChunk());
             } catch (UncheckedIOException e) {
                 getContext().getLog().error("failed to read snapshot from store", e);
                 return fail("store is unreadable");
@@ -158,13 +179,19 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         return this;
     }
 
-    private void send(SnapshotEncoder.Chunk encoded, long now) {
+    private SnapshotChunk readChunk() {
+        long before = encoder.recordBytes();
+        var encoded = encoder.next();
+        progress.add(encoder.recordBytes() - before);
         allRead = encoded.last();
         var bytes = UnsafeByteOperations.unsafeWrap(encoded.bytes());
-        var chunk = new SnapshotChunk(
-                source.self().memberId(), peer, transferId, encoder.metadata(), nextSeq++, encoded.last(), bytes);
-        unacknowledged.add(chunk);
-        lastSendNanos = now;
+        return new SnapshotChunk(
+                source.self().memberId(), peer, transferId, encoder.metadata(), nextSeq++, allRead, bytes, storeBytes);
+    }
+
+    private void send(SnapshotChunk chunk) {
+        inFlight.add(chunk);
+        lastSendNanos = now();
         source.peers().send(chunk);
     }
 
@@ -177,12 +204,13 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         }
         lastAckNanos = now();
         // The receiver requests chunks that it has already acknowledged, so it has restarted.
-        boolean receiverRestarted = ack.nextSeq() == 0
-                && !unacknowledged.isEmpty()
-                && unacknowledged.getFirst().seq() > 0;
-        if (receiverRestarted) return fail("receiver restarted");
-        while (!unacknowledged.isEmpty() && unacknowledged.getFirst().seq() < ack.nextSeq()) {
-            unacknowledged.removeFirst();
+        if (ack.nextSeq() == 0 && nextSeq > inFlight.size() + lost.size()) return fail("receiver restarted");
+        if (!ack.resumeAfter().isEmpty()) encoder.resumeAfter(ack.resumeAfter().toByteArray());
+        for (var chunks : List.of(inFlight, lost)) {
+            while (!chunks.isEmpty() && chunks.getFirst().seq() < ack.nextSeq()) {
+                chunks.removeFirst();
+                windowChunks = Math.min(windowChunks + 1, maxWindowChunks);
+            }
         }
         return fillWindow();
     }
@@ -190,17 +218,19 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     private Behavior<Command> onTick() {
         long now = now();
         if (now - lastAckNanos > settings.idleTimeout().toNanos()) return fail("timed out waiting for acknowledgement");
-        if (now - Math.max(lastSendNanos, lastAckNanos) > settings.resendAfter().toNanos()) {
-            lastSendNanos = now;
-            unacknowledged.forEach(source.peers()::send);
-        }
-        return this;
+        if (now - Math.max(lastSendNanos, lastAckNanos)
+                <= settings.resendAfter().toNanos()) return this;
+        // The receiver may only be busy, and would have to queue every window that is sent again.
+        windowChunks = 1;
+        while (!inFlight.isEmpty()) lost.addFirst(inFlight.removeLast());
+        return fillWindow();
     }
 
     private Behavior<Command> fail(String reason) {
         log("failed to send database snapshot", reason);
         failed = true;
-        unacknowledged.clear();
+        inFlight.clear();
+        lost.clear();
         encoder.close();
         timers.startSingleTimer(BackoffElapsed.INSTANCE, settings.resendAfter());
         return this;

@@ -24,10 +24,14 @@ public final class SnapshotSenders<C> {
     private final ActorRef<SnapshotSender.Finished> finishedAdapter;
     private final Function<SnapshotSender.Finished, C> wrapFinished;
     private final Map<Long, Transfer> running = new HashMap<>();
-    /** When a snapshot was last delivered to each peer. Only recent deliveries are kept. */
-    private final Map<Long, Long> deliveredNanos = new HashMap<>();
+    private final SnapshotPacer pacer;
 
     private long lastTransferId;
+
+    /** The entry whose commit is being timed, or 0 if there is none. */
+    private long timedIndex;
+
+    private long timedSinceNanos;
 
     /**
      * Creates an instance that spawns senders as children of {@code context}.
@@ -40,6 +44,7 @@ public final class SnapshotSenders<C> {
         this.context = context;
         this.clock = source.environment().clock();
         this.source = source;
+        this.pacer = new SnapshotPacer(source.settings().chunkBytes());
         this.wrapFinished = wrapFinished;
         this.finishedAdapter = context.messageAdapter(SnapshotSender.Finished.class, wrapFinished::apply);
         // Later processes start with higher ids, so that a receiver can distinguish a new transfer from a delayed
@@ -47,21 +52,13 @@ public final class SnapshotSenders<C> {
         this.lastTransferId = clock.epochMillis() << 16;
     }
 
-    /**
-     * Starts sending a snapshot to the peer, silently canceling any transfer to it. If the peer has only just received
-     * a snapshot, this one is not throttled, because the write load has already pushed the entries after the first out
-     * of the log.
-     */
+    /** Starts sending a snapshot to the peer, silently canceling any transfer to it. */
     public void start(long peer) {
         stop(peer);
         long id = ++lastTransferId;
         var name = "snapshot-sender-" + id;
-        long recentCutoffNanos =
-                clock.nanoTime() - source.settings().throttle().targetDuration().toNanos();
-        deliveredNanos.values().removeIf(delivered -> delivered - recentCutoffNanos < 0);
-        boolean throttled = !deliveredNanos.containsKey(peer);
         var behavior = Supervision.stopOnFailure(
-                SnapshotSender.create(source, peer, id, throttled, finishedAdapter),
+                SnapshotSender.create(source, peer, id, pacer, finishedAdapter),
                 source.environment().failpoints());
         var sender = context.spawn(behavior, name, StoreFlusher.dispatcher());
         // Reports a sender that crashes or fails to start. After a normal finish this message is stale and ignored.
@@ -88,12 +85,27 @@ public final class SnapshotSenders<C> {
         var transfer = running.get(finished.peer());
         if (transfer == null || transfer.transferId() != finished.transferId()) return false;
         running.remove(finished.peer());
-        if (finished.delivered()) deliveredNanos.put(finished.peer(), clock.nanoTime());
         return true;
+    }
+
+    /** Records that the leader has appended this entry. The latency of one entry at a time is measured to pace the transfers. */
+    public void onAppended(long index) {
+        if (timedIndex != 0) return;
+        timedIndex = index;
+        timedSinceNanos = clock.nanoTime();
+    }
+
+    /** Records that all entries up to this index are applied. */
+    public void onApplied(long index) {
+        if (timedIndex == 0 || index < timedIndex) return;
+        timedIndex = 0;
+        long now = clock.nanoTime();
+        pacer.onCommit(now - timedSinceNanos, !running.isEmpty(), now);
     }
 
     /** Cancels all transfers after this member has lost leadership. */
     public void stopAll() {
+        timedIndex = 0;
         for (var peer : running.keySet().toArray(Long[]::new)) stop(peer);
     }
 

@@ -5,7 +5,7 @@
  *  leader                                           follower
  *  RaftNode ─spawns─▶ SnapshotSender ──chunks──▶ SnapshotReceiver ──▶ SnapshotRestorer, in a new directory
  *     ▲                  │      ▲ ◀──acks────────────┘   │
- *     └─── Finished ─────┘      4 chunks in flight       │ Opened, when the Raft core requests it
+ *     └─── Finished ─────┘     a window of chunks        │ Opened, when the Raft core requests it
  *  then the core sends InstallSnapshot ─────────▶ RaftNode: metadata to the WAL, then the store to the applier
  * </pre>
  *

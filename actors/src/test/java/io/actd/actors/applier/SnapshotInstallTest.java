@@ -18,6 +18,7 @@ import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.mvcc.HistoryReader.Span;
 import io.actd.persistence.mvcc.MvccStore;
@@ -65,8 +66,12 @@ class SnapshotInstallTest {
     @TempDir
     Path snap;
 
-    private final Environment environment =
-            new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
+    private final Environment environment = new Environment(
+            Clock.system(),
+            new SystemDisk(),
+            new SplittableRandom(1),
+            new Failpoints(),
+            MemoryBudgets.ofHeap(1 << 30).withLimit(StateMachine.REPLACED_INDEX, 50_000));
     private final ActorTestKit kit = ActorTestKit.create();
     private final TestProbe<Applier.Report> owner = kit.createTestProbe();
     private final TestProbe<WatchHub.Command> hub = kit.createTestProbe();
@@ -113,15 +118,17 @@ class SnapshotInstallTest {
     }
 
     private void write(int puts) {
-        for (int i = 0; i < puts; i++) {
-            var put = PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8("k" + log.size() % 30))
-                    .setValue(ByteString.copyFromUtf8("v" + log.size()));
-            var command = CommandPayload.of(
-                    InternalRaftRequest.newBuilder().setPut(put).build());
-            log.add(new Entry(1, log.size() + 1, Entry.Type.NORMAL, command));
-            leader.apply(log.getLast());
-        }
+        for (int i = 0; i < puts; i++) write("k" + log.size() % 30);
+    }
+
+    private void write(String key) {
+        var put = PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(ByteString.copyFromUtf8("v" + log.size()));
+        var command =
+                CommandPayload.of(InternalRaftRequest.newBuilder().setPut(put).build());
+        log.add(new Entry(1, log.size() + 1, Entry.Type.NORMAL, command));
+        leader.apply(log.getLast());
     }
 
     private void applyTo(int index) {
@@ -149,7 +156,7 @@ class SnapshotInstallTest {
                     restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
                 } while (!chunk.last());
             }
-            var store = stores.open(StoreDirectories.nameOf(encoder.metadata().index()));
+            var store = stores.open(stores.takePending());
             return new ReceivedSnapshot(
                     store.name(), state.load(new BufferedBackend(store.backend(), environment.failpoints())));
         }
@@ -206,6 +213,25 @@ class SnapshotInstallTest {
 
     private static Outcome hashKv(StateMachine state) {
         return state.maintenance().hashKv(HashKVRequest.getDefaultInstance());
+    }
+
+    @Test
+    void largeIndex_isFreedBeforeTheSnapshotIsLoaded() {
+        write(20);
+        applyTo(20);
+        received().state().close();
+        assertEquals(20, range().getCount());
+        for (int i = 0; i < 40; i++) write("long".repeat(1000) + i + "key".repeat(1000));
+        applyTo(60);
+        var old = state.store();
+        write(40);
+        var snapshot = received();
+        assertTrue(old.indexBytes() < 1000);
+        assertThrows(BackendClosedException.class, () -> old.get(ByteString.copyFromUtf8("k1")));
+        applier.tell(new Applier.Apply(List.copyOf(log.subList(60, 70))));
+        applier.tell(new Applier.Install(snapshot));
+        awaitApplied(100);
+        assertEquals(hashKv(leader), hashKv(state));
     }
 
     @Test

@@ -173,7 +173,7 @@ class ClusterSnapshotTest {
 
     @Test
     @Tag("soak")
-    void receiverCrashesMidTransfer_getsNewSnapshotAndDropsPartialOne() {
+    void receiverCrashesMidTransfer_getsNewSnapshotAndKeepsOneStore() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
             sendHalf(cluster, follower);

@@ -62,10 +62,10 @@ final class SampleMessages {
 
     private static Stream<PeerMessage> others() {
         return Stream.of(
-                new PeerMessage.SnapshotChunk(1, 2, 55, METADATA, 3, true, ByteString.copyFromUtf8("slice")),
-                new PeerMessage.SnapshotChunk(1, 2, 55, SnapshotMetadata.NONE, 0, false, ByteString.EMPTY),
-                new PeerMessage.SnapshotAck(1, 2, 55, 4, true, ""),
-                new PeerMessage.SnapshotAck(1, 2, 55, 2, false, "no space left, größer"),
+                new PeerMessage.SnapshotChunk(1, 2, 55, METADATA, 3, true, ByteString.copyFromUtf8("slice"), 20L << 30),
+                new PeerMessage.SnapshotChunk(1, 2, 55, SnapshotMetadata.NONE, 0, false, ByteString.EMPTY, 0),
+                new PeerMessage.SnapshotAck(1, 2, 55, 4, true, "", ByteString.copyFromUtf8("revision")),
+                new PeerMessage.SnapshotAck(1, 2, 55, 2, false, "no space left, größer", ByteString.EMPTY),
                 new PeerMessage.Leaving(1, 2, PeerProto.Leaving.getDefaultInstance()),
                 new PeerMessage.Leaving(
                         1,
@@ -137,7 +137,7 @@ final class SampleMessages {
 
     static PeerMessage chunk(long from, long to, long seq, int bytes) {
         return new PeerMessage.SnapshotChunk(
-                from, to, 5, SnapshotMetadata.NONE, seq, false, ByteString.copyFrom(new byte[bytes]));
+                from, to, 5, SnapshotMetadata.NONE, seq, false, ByteString.copyFrom(new byte[bytes]), 0);
     }
 
     /** An append from 1 to 2 of one entry of that size. */

@@ -51,12 +51,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
     static final long LEADER = 1;
     static final long FOLLOWER = 2;
     static final Path SNAP = Path.of("/snap");
-    static final SnapshotSettings FAST = new SnapshotSettings(
-            200,
-            4,
-            new SnapshotSettings.Throttle(1L << 40, Duration.ofSeconds(1), Duration.ofMillis(1)),
-            Duration.ofMillis(20),
-            Duration.ofSeconds(20));
+    static final SnapshotSettings FAST = new SnapshotSettings(200, 4, Duration.ofMillis(20), Duration.ofSeconds(20));
 
     /** Messages to the owner of the senders, which in production is the Raft node. */
     sealed interface Owner {
@@ -216,7 +211,12 @@ final class SnapshotTransferFixture implements AutoCloseable {
 
     /** Applies that many puts on the leader and flushes. Returns the metadata that a snapshot taken now would have. */
     SnapshotMetadata write(int puts) {
-        for (int i = 0; i < puts; i++) put(leader);
+        return write(puts, 0);
+    }
+
+    /** Like {@link #write(int)}, with values that are longer by this many bytes. */
+    SnapshotMetadata write(int puts, int paddingBytes) {
+        for (int i = 0; i < puts; i++) put(leader, paddingBytes);
         flush(leader);
         return leader.snapshotMetadata();
     }
@@ -227,10 +227,11 @@ final class SnapshotTransferFixture implements AutoCloseable {
         flush(follower);
     }
 
-    private void put(StateMachine state) {
+    private void put(StateMachine state, int paddingBytes) {
         var put = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("key-" + nextKey++ % 50))
-                .setValue(ByteString.copyFromUtf8("value ".repeat((int) (nextKey % 13)) + nextKey));
+                .setValue(ByteString.copyFromUtf8(
+                        "value ".repeat((int) (nextKey % 13)) + nextKey + " ".repeat(paddingBytes)));
         var command =
                 CommandPayload.of(InternalRaftRequest.newBuilder().setPut(put).build());
         var entry = new Entry(1, state.appliedIndex() + 1, Entry.Type.NORMAL, command);

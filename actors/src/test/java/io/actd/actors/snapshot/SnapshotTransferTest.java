@@ -6,18 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
-import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -27,12 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends snapshots over a connection that loses, duplicates and corrupts messages. */
 class SnapshotTransferTest {
-    private static final SnapshotSettings SHORT_TIMEOUT = new SnapshotSettings(
-            200,
-            4,
-            new SnapshotSettings.Throttle(1L << 40, Duration.ofSeconds(1), Duration.ofMillis(1)),
-            Duration.ofMillis(20),
-            Duration.ofMillis(300));
+    private static final SnapshotSettings SHORT_TIMEOUT =
+            new SnapshotSettings(200, 4, Duration.ofMillis(20), Duration.ofMillis(300));
 
     @Test
     void healthyNetwork_snapshotIsDeliveredAndInstalled() throws IOException {
@@ -67,57 +63,20 @@ class SnapshotTransferTest {
         }
     }
 
+    /** Otherwise a receiver that is busy for half a minute would queue thirty windows. */
     @Test
-    void throttledTransfer_respectsSizeDependentRate() throws IOException {
-        var slow = new SnapshotSettings(
-                1000,
-                4,
-                new SnapshotSettings.Throttle(100_000, Duration.ofSeconds(8), Duration.ofMillis(1)),
-                Duration.ofSeconds(1),
-                Duration.ofSeconds(20));
-        long second = 1_000_000_000;
-        assertEquals(10_000_000, slow.nanosPerChunk(500, second));
-        assertEquals(1_000_000, slow.nanosPerChunk(8_000_000, second));
-        assertEquals(160_000_000, slow.nanosPerChunk(6_000, 0));
-        assertEquals(47_500_000, slow.nanosPerChunk(6_000, 500_000));
-        assertEquals(47_500_000, slow.nanosPerChunk(60, 50_000));
-        assertEquals(10_000_000, slow.nanosPerChunk(60, 100_000));
-        assertEquals(10_000_000, slow.nanosPerChunk(0, 0));
-        try (var fixture = new SnapshotTransferFixture(slow)) {
-            fixture.write(100);
-            var chunks = new AtomicInteger();
+    void receiverSilent_onlyOneChunkIsResentAtATime() throws IOException {
+        try (var fixture = new SnapshotTransferFixture()) {
+            var dropped = fixture.kit.createTestProbe(Long.class);
             fixture.injectFaults(message -> {
-                if (message instanceof SnapshotChunk) chunks.incrementAndGet();
-                return List.of(message);
+                if (!(message instanceof SnapshotChunk chunk) || chunk.seq() < 20) return List.of(message);
+                dropped.ref().tell(chunk.seq());
+                return List.of();
             });
-            long startNanos = System.nanoTime();
+            fixture.write(300);
             fixture.begin();
-            assertTrue(fixture.awaitFinished().delivered());
-            long minNanos = (chunks.get() - 1) * slow.nanosPerChunk(0, second);
-            assertTrue(System.nanoTime() - startNanos >= minNanos, () -> chunks + " chunks");
-        }
-    }
-
-    /**
-     * If clients write more during a transfer than the log may retain, the peer needs a faster second transfer to catch
-     * up.
-     */
-    @Test
-    void secondTransferRightAfterFirst_isNotThrottled() throws IOException {
-        var never = new SnapshotSettings(
-                1000,
-                4,
-                new SnapshotSettings.Throttle(1, Duration.ofDays(1), Duration.ofMillis(1)),
-                Duration.ofMillis(20),
-                Duration.ofSeconds(20));
-        try (var fixture = new SnapshotTransferFixture(never)) {
-            fixture.write(2); // fits into one chunk
-            fixture.begin();
-            assertTrue(fixture.awaitFinished().delivered());
-            var newer = fixture.write(300);
-            fixture.begin();
-            assertTrue(fixture.awaitFinished().delivered());
-            fixture.assertInstalls(newer);
+            assertEquals(
+                    List.of(20L, 20L, 20L), dropped.receiveSeveralMessages(15).subList(12, 15));
         }
     }
 
@@ -168,28 +127,41 @@ class SnapshotTransferTest {
 
     private static SnapshotChunk withBytes(SnapshotChunk c, byte[] bytes) {
         return new SnapshotChunk(
-                c.from(), c.to(), c.transferId(), c.metadata(), c.seq(), c.last(), ByteString.copyFrom(bytes));
+                c.from(),
+                c.to(),
+                c.transferId(),
+                c.metadata(),
+                c.seq(),
+                c.last(),
+                ByteString.copyFrom(bytes),
+                c.totalBytes());
     }
 
-    @Test
-    void receiverRestarts_transferFailsAndNextSucceeds() throws IOException {
-        try (var fixture = new SnapshotTransferFixture()) {
-            var held = new AtomicBoolean(true);
-            var dropped = fixture.kit.createTestProbe(PeerMessage.class);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void receiverRestartsOrTimesOut_nextTransferSendsOnlyTheRest(boolean restarts) throws IOException {
+        try (var fixture = new SnapshotTransferFixture(restarts ? FAST : SHORT_TIMEOUT)) {
+            var reached = new CountDownLatch(1);
             fixture.injectFaults(message -> {
-                boolean drop = message instanceof SnapshotChunk chunk && chunk.seq() >= 9 && held.get();
-                if (drop) dropped.ref().tell(message);
-                return drop ? List.of() : List.of(message);
+                if (message instanceof SnapshotAck ack && ack.nextSeq() == 180) reached.countDown();
+                return message instanceof SnapshotChunk chunk && chunk.seq() >= 180 ? List.of() : List.of(message);
             });
-            var metadata = fixture.write(100);
+            fixture.write(40, 1000); // 210 chunks
             fixture.begin();
-            dropped.receiveMessage();
-            fixture.restartReceiver();
-            held.set(false);
-            assertFalse(fixture.awaitFinished().delivered());
+            Uninterruptibles.awaitUninterruptibly(reached);
+            if (restarts) fixture.restartReceiver();
+            else assertFalse(fixture.awaitFinished().delivered());
+            var chunks = new AtomicLong();
+            fixture.injectFaults(message -> {
+                if (message instanceof SnapshotChunk chunk && chunk.last()) chunks.set(chunk.seq() + 1);
+                return List.of(message);
+            });
+            if (restarts) assertFalse(fixture.awaitFinished().delivered());
+            var later = fixture.write(1);
             fixture.begin();
             assertTrue(fixture.awaitFinished().delivered());
-            fixture.assertInstalls(metadata);
+            assertTrue(chunks.get() < 80, () -> chunks + " chunks");
+            fixture.assertInstalls(later);
         }
     }
 
@@ -224,7 +196,7 @@ class SnapshotTransferTest {
             fixture.begin();
             assertTrue(fixture.awaitFinished().delivered());
             assertInstanceOf(SnapshotReceiver.Unavailable.class, fixture.open(older));
-            assertEquals(List.of("db", StoreDirectories.nameOf(newer.index())), fixture.directories());
+            assertEquals(2, fixture.directories().size());
             fixture.assertInstalls(newer);
         }
     }
@@ -265,18 +237,21 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void peerSilent_transferFailsAndReceiverCleansUp() throws IOException {
+    void peerSilent_partialStoreIsKeptUntilTheFollowerHasCaughtUp() throws IOException {
         try (var fixture = new SnapshotTransferFixture(SHORT_TIMEOUT)) {
             fixture.injectFaults(message ->
                     message instanceof SnapshotChunk chunk && chunk.seq() > 4 ? List.of() : List.of(message));
             var metadata = fixture.write(100);
             fixture.begin();
             assertFalse(fixture.awaitFinished().delivered());
+            fixture.awaitReported("sending to 2", "receiving from 1", "not received from 1", "not sent to 2");
+            assertInstanceOf(SnapshotReceiver.Unavailable.class, fixture.open(metadata));
+            assertEquals(2, fixture.directories().size());
+            fixture.catchUp();
             fixture.kit.createTestProbe().awaitAssert(Duration.ofSeconds(60), () -> {
                 assertEquals(List.of("db"), fixture.directories());
                 return null;
             });
-            assertInstanceOf(SnapshotReceiver.Unavailable.class, fixture.open(metadata));
         }
     }
 

@@ -84,8 +84,10 @@ record HealthEndpoint(RequestProcessor processor, ApiMetrics metrics, BooleanSup
         return HttpResponses.plainText(503, body + "\n");
     }
 
-    /** Returns the error text of a read, or "" on success. */
+    /** Returns the error text of a read, or "" on success. A member that is installing a snapshot is alive, but not ready. */
     static CompletionStage<String> read(RequestProcessor processor, boolean serializable) {
+        if (processor.info().awaitsInstall())
+            return CompletableFuture.completedFuture(serializable ? "" : EtcdError.INSTALLING_SNAPSHOT.text());
         return processor
                 .call(new HealthRead(serializable), 0, Message.class)
                 .handle((response, failure) ->

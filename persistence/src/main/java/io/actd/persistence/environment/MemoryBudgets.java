@@ -33,7 +33,7 @@ public final class MemoryBudgets {
      * {@link #REPLIES}.
      */
     public enum Budget {
-        /** The key index, and leases with their keys. It must fit twice while a snapshot from the leader is loaded. */
+        /** The key index, and leases with their keys. */
         STATE(30, Integer.MAX_VALUE),
         /** Users, roles, permissions and alarms. An operator can still change them when keys have filled {@link #STATE}. */
         AUTH(3, 128),

@@ -1,5 +1,6 @@
 package io.actd.persistence.mvcc;
 
+import io.actd.persistence.backend.BackendClosedException;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Function;
@@ -17,6 +18,7 @@ final class KeyIndex {
 
     private volatile KeyNode root;
     private volatile long heapBytes;
+    private volatile boolean released;
 
     KeyIndex(KeyNode root) {
         setRoot(root);
@@ -27,8 +29,21 @@ final class KeyIndex {
         heapBytes = next.heapBytes + (long) TOMBSTONE_BYTES * next.live;
     }
 
+    /** @throws BackendClosedException if the index is released */
     KeyNode root() {
-        return root;
+        var seen = root;
+        if (released) throw new BackendClosedException();
+        return seen;
+    }
+
+    /** Frees the memory of the index, and makes every later use fail. */
+    synchronized void release() {
+        released = true;
+        setRoot(KeyNode.Leaf.EMPTY);
+    }
+
+    boolean isReleased() {
+        return released;
     }
 
     /** Estimates the heap used by the index in bytes, including the capacity to delete every key. */
@@ -43,7 +58,7 @@ final class KeyIndex {
 
     @Nullable
     KeyHistory get(byte[] key) {
-        var leaf = root.leafOf(key);
+        var leaf = root().leafOf(key);
         int at = leaf.search(key);
         return at < 0 ? null : leaf.history(at);
     }

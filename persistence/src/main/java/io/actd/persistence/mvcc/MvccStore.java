@@ -190,6 +190,19 @@ public final class MvccStore {
         return index.heapBytes() + backend.pointerBytes();
     }
 
+    /**
+     * Frees the key index of a store that is about to be replaced. Whatever needs the index then throws
+     * {@link io.actd.persistence.backend.BackendClosedException}. No write may be in progress.
+     */
+    public void releaseIndex() {
+        index.release();
+    }
+
+    /** Returns whether {@link #releaseIndex} was called. */
+    public boolean isIndexReleased() {
+        return index.isReleased();
+    }
+
     /** Returns the memory outside the heap that cached key-values use, in bytes. */
     public long cacheBytes() {
         return cache.allocatedBytes();

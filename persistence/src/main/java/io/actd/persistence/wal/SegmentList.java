@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,8 +19,8 @@ import org.slf4j.LoggerFactory;
 final class SegmentList {
     private static final Logger LOG = LoggerFactory.getLogger(Wal.class);
 
-    /** The limit for segments that are retained only for lagging peers. */
-    private static final long MAX_RETAINED_BYTES = 2L << 30;
+    /** The limit for segments that are retained only for lagging peers, unless a snapshot is larger. */
+    private static final long RETAINED_BYTES = 2L << 30;
 
     private final Disk disk;
     private final WalOptions options;
@@ -29,6 +30,9 @@ final class SegmentList {
     private List<Segment> all;
     /** This many segments stay locked although they are not needed. */
     volatile int retained;
+
+    /** See {@link Wal#setSnapshotSize}. */
+    volatile LongSupplier snapshotBytes = () -> 0;
 
     SegmentList(Disk disk, WalOptions options, Failpoints failpoints, List<Segment> segments) {
         this.disk = disk;
@@ -60,8 +64,8 @@ final class SegmentList {
         long needed = sequenceOf(index);
         long first = needed;
         if (keepFrom < index) {
-            long retainableBytes =
-                    Math.min(MAX_RETAINED_BYTES, disk.usableBytes(tail().path().resolveSibling(".")) / 4);
+            long usableBytes = disk.usableBytes(tail().path().resolveSibling("."));
+            long retainableBytes = retainableBytes(snapshotBytes.getAsLong(), usableBytes);
             first = Math.max(sequenceOf(keepFrom), needed - retainableBytes / options.segmentBytes());
         }
         while (locked.size() > retained && locked.getFirst().name().sequence() < first) {
@@ -71,6 +75,11 @@ final class SegmentList {
             all = List.copyOf(locked);
         }
         purge();
+    }
+
+    /** Once a peer lacks more of the log than a snapshot would take, sending another snapshot is cheaper. */
+    static long retainableBytes(long snapshotBytes, long usableBytes) {
+        return Math.min(Math.max(RETAINED_BYTES, snapshotBytes), usableBytes / 4);
     }
 
     private long sequenceOf(long index) {

@@ -8,6 +8,7 @@ import io.actd.raft.invariant.Invariant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +72,14 @@ public final class Wal implements AutoCloseable {
      */
     public void retainSegments() {
         segments.retained = options.maxWals() > 0 ? options.maxWals() : WalOptions.DEFAULTS.maxWals();
+    }
+
+    /**
+     * Tells the WAL the current size of a snapshot in bytes. It retains up to that much for lagging peers, but no more than
+     * a quarter of the free disk space. Thread-safe.
+     */
+    public void setSnapshotSize(LongSupplier bytes) {
+        segments.snapshotBytes = bytes;
     }
 
     Extent extent() {

@@ -130,6 +130,13 @@ class WalEntryReaderTest {
     }
 
     @Test
+    void retentionForPeers_growsWithTheSnapshotUpToAQuarterOfTheFreeSpace() {
+        assertEquals(2L << 30, SegmentList.retainableBytes(1 << 20, 100L << 30));
+        assertEquals(20L << 30, SegmentList.retainableBytes(20L << 30, 100L << 30));
+        assertEquals(10L << 30, SegmentList.retainableBytes(20L << 30, 40L << 30));
+    }
+
+    @Test
     void segmentsRetained_theLastOnesStayReadableAfterASnapshot() throws IOException {
         try (var wal = fixture.create(SMALL.withMaxWals(5))) {
             wal.retainSegments();

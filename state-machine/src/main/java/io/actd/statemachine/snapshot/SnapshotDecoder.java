@@ -3,6 +3,7 @@ package io.actd.statemachine.snapshot;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.mvcc.RevisionRecords;
 import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ final class SnapshotDecoder {
 
     private final SnapshotHeader expected;
     private final RevisionRecords.BucketWriter sink;
+    private final BiConsumer<byte[], byte[]> digests;
     private final CRC32C crc = new CRC32C();
     /** The bytes between position and limit are not decoded yet. */
     private ByteBuffer pending = ByteBuffer.allocate(0);
@@ -22,7 +24,9 @@ final class SnapshotDecoder {
     private long recordCount;
     private boolean finished;
 
-    SnapshotDecoder(SnapshotHeader expected, RevisionRecords.BucketWriter sink) {
+    /** @param digests receives the key and the digest of each revision that was sent without its value */
+    SnapshotDecoder(SnapshotHeader expected, RevisionRecords.BucketWriter sink, BiConsumer<byte[], byte[]> digests) {
+        this.digests = digests;
         this.expected = expected;
         this.sink = sink;
     }
@@ -92,14 +96,17 @@ final class SnapshotDecoder {
         if (keyBytes < 0 || valueBytes < 0)
             throw new CorruptSnapshotException("negative record size after record " + recordCount);
         if (pending.remaining() < (long) SnapshotEncoder.RECORD_HEADER_BYTES + keyBytes + valueBytes) return false;
-        var bucket = Bucket.ofNumber(pending.get());
-        if (bucket == null) throw new CorruptSnapshotException("unknown bucket after record " + recordCount);
+        byte type = pending.get();
+        var bucket = Bucket.ofNumber(type);
+        if (bucket == null && type != SnapshotEncoder.DIGEST)
+            throw new CorruptSnapshotException("unknown bucket after record " + recordCount);
         pending.position(at + SnapshotEncoder.RECORD_HEADER_BYTES);
         var key = new byte[keyBytes];
         var value = new byte[valueBytes];
         pending.get(key).get(value);
         recordCount++;
-        sink.put(bucket, key, value);
+        if (bucket == null) digests.accept(key, value);
+        else sink.put(bucket, key, value);
         return true;
     }
 }

@@ -24,6 +24,13 @@ public final class SnapshotEncoder implements AutoCloseable {
     static final int CHECKSUM_BYTES = Integer.BYTES;
     static final int RECORD_HEADER_BYTES = 1 + 2 * Integer.BYTES;
     static final byte TRAILER = 0;
+
+    /** Takes the place of the bucket in a record that has the {@link #digest} of a revision instead of its value. */
+    static final byte DIGEST = -1;
+
+    /** A chunk ends early once its digests stand for this many chunks, so that each chunk is verified in a short time. */
+    private static final int MAX_DIGESTED_CHUNKS = 16;
+
     static final int TRAILER_BYTES = 1 + Long.BYTES;
 
     /** A chunk of the snapshot, including its checksum. Never compared. */
@@ -43,6 +50,8 @@ public final class SnapshotEncoder implements AutoCloseable {
     private int nextBucket;
     private Backend.@Nullable Cursor records;
     private long recordCount;
+    private long recordBytes;
+    private byte @Nullable [] resumeAfter;
     private boolean trailerEncoded;
 
     private SnapshotEncoder(Backend.View view, long clusterId, int chunkBytes) {
@@ -77,12 +86,34 @@ public final class SnapshotEncoder implements AutoCloseable {
         return metadata;
     }
 
+    /** Returns the size of the keys and values that were read from the store so far, in bytes. */
+    public long recordBytes() {
+        return recordBytes;
+    }
+
+    /** From now on, encodes the revisions up to this {@link SnapshotRestorer#resumeAfter key} without their values. */
+    public void resumeAfter(byte[] key) {
+        resumeAfter = key;
+    }
+
+    /** Returns the length and the CRC-32C of a value. */
+    static byte[] digest(byte[] value) {
+        var checksum = new CRC32C();
+        checksum.update(value);
+        return ByteBuffer.allocate(2 * Integer.BYTES)
+                .putInt(value.length)
+                .putInt((int) checksum.getValue())
+                .array();
+    }
+
     /** Returns the next chunk. Must not be called after the last one. */
     public Chunk next() {
         var chunk = new byte[chunkBytes];
         int end = chunkBytes - CHECKSUM_BYTES;
         int at = 0;
-        while (at < end && hasFragment()) {
+        long maxRecordBytes =
+                resumeAfter == null ? Long.MAX_VALUE : recordBytes + (long) MAX_DIGESTED_CHUNKS * chunkBytes;
+        while (at < end && (!fragments.isEmpty() || recordBytes < maxRecordBytes) && hasFragment()) {
             var fragment = fragments.getFirst();
             int length = Math.min(end - at, fragment.length - firstFragmentOffset);
             System.arraycopy(fragment, firstFragmentOffset, chunk, at, length);
@@ -119,8 +150,15 @@ public final class SnapshotEncoder implements AutoCloseable {
     }
 
     private void encodeRecord(Bucket bucket, byte[] key, byte[] value) {
+        recordBytes += (long) key.length + value.length;
+        boolean received = bucket == Bucket.KEY && resumeAfter != null && Arrays.compareUnsigned(key, resumeAfter) <= 0;
+        if (received) encodeRecord(DIGEST, key, digest(value));
+        else encodeRecord(bucket.number(), key, value);
+    }
+
+    private void encodeRecord(byte type, byte[] key, byte[] value) {
         var head = ByteBuffer.allocate(RECORD_HEADER_BYTES + key.length);
-        head.put(bucket.number()).putInt(key.length).putInt(value.length).put(key);
+        head.put(type).putInt(key.length).putInt(value.length).put(key);
         fragments.add(head.array());
         if (value.length > 0) fragments.add(value);
         recordCount++;

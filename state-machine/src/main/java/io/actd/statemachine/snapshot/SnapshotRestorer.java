@@ -7,68 +7,157 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.ConsistentIndex;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.EnumSet;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a store from a snapshot that arrives in chunks. The consistent index is written last, in a separate write that
- * also syncs all earlier ones. A store without it is incomplete and is never used. Syncing each batch would write
- * everything twice and slow down the WALs of other members on the same disk. Blocking I/O; not thread-safe.
+ * Builds a store from a snapshot that arrives in chunks. The consistent index is written last. A store without it is
+ * incomplete and is never used. Every batch is synced, so a crash leaves a store on which the next transfer can build.
+ *
+ * <p>That next transfer may carry a later snapshot, from another member. The revisions that both snapshots have are
+ * identical, but a compaction may have deleted some in between. The restorer therefore compares the revisions that it has
+ * kept with those of the snapshot. It deletes each one that the snapshot lacks, and fails if one is missing or differs.
+ * The result is always an exact copy of the sender's store.
+ *
+ * <p>Blocking I/O; not thread-safe.
  */
 public final class SnapshotRestorer implements AutoCloseable {
-    /** Kept small, because other threads that need this CPU wait until a batch is written. */
-    private static final int BATCH_BYTES = 64 << 10;
+    /** The size of a batch, as a multiple of the chunk size. An interruption loses at most one batch. */
+    private static final int BATCH_CHUNKS = 16;
+
+    private static final int MAX_BATCH_RECORDS = 30_000;
+    private static final byte[] FIRST = {};
 
     private final Backend backend;
     private final Failpoints failpoints;
     private final SnapshotDecoder decoder;
-    private WriteBatch batch = new WriteBatch();
+    private final byte @Nullable [] resumeAfter;
     private final WriteBatch completion = new WriteBatch();
-    private int batchBytes;
+    private WriteBatch batch = new WriteBatch();
+    private WriteBatch deletions = new WriteBatch();
+
+    /** The revisions from an earlier transfer that are not compared yet; null if there are none. */
+    private Backend.@Nullable Cursor kept;
+
+    private int chunkBytes;
+    private long batchBytes;
+    private long recordBytes;
     private boolean complete;
     private boolean backendTaken;
 
-    /** Takes ownership of an empty backend. */
+    /** Takes ownership of a backend that is empty, or that only earlier restorers have written to. */
     SnapshotRestorer(Backend backend, Failpoints failpoints, long clusterId, SnapshotMetadata metadata) {
         this.backend = backend;
         this.failpoints = failpoints;
-        this.decoder = new SnapshotDecoder(new SnapshotHeader(clusterId, metadata), this::put);
+        this.decoder = new SnapshotDecoder(new SnapshotHeader(clusterId, metadata), this::put, this::compare);
+        clear(Bucket.META); // first, because it has the consistent index
+        EnumSet.complementOf(EnumSet.of(Bucket.KEY, Bucket.META)).forEach(this::clear);
+        this.resumeAfter = newestRevision(backend);
+        if (resumeAfter != null) kept = backend.scan(Bucket.KEY, FIRST, null);
+    }
+
+    private void clear(Bucket bucket) {
+        try (var records = backend.scan(bucket, FIRST, null)) {
+            while (records.next()) delete(bucket, records.key());
+        }
+        write();
+    }
+
+    private static byte @Nullable [] newestRevision(Backend backend) {
+        byte[] newest = null;
+        try (var records = backend.scan(Bucket.KEY, FIRST, null)) {
+            while (records.next()) newest = records.key();
+        }
+        return newest;
+    }
+
+    /** Returns the key of the newest revision that an earlier transfer has left, or null if this one starts from nothing. */
+    public byte @Nullable [] resumeAfter() {
+        return resumeAfter;
+    }
+
+    /** Returns the size of the keys and values that were received or compared so far, in bytes. */
+    public long recordBytes() {
+        return recordBytes;
     }
 
     private void put(Bucket bucket, byte[] key, byte[] value) {
-        if (ConsistentIndex.isIndex(bucket, key)) {
-            completion.put(bucket, key, value);
+        if (bucket == Bucket.KEY && kept != null && Arrays.compareUnsigned(key, resumeAfter) <= 0) {
+            compare(key, SnapshotEncoder.digest(value));
             return;
         }
-        batch.put(bucket, key, value);
-        batchBytes += key.length + value.length;
-        if (batchBytes >= BATCH_BYTES) writeBatch();
+        // The backend must not take the deletions for a part of the compaction that bucket meta records.
+        if (bucket != Bucket.KEY && !deletions.isEmpty()) write();
+        (ConsistentIndex.isIndex(bucket, key) ? completion : batch).put(bucket, key, value);
+        batchBytes += (long) key.length + value.length;
+        recordBytes += (long) key.length + value.length;
+        if (bucket == Bucket.KEY && kept != null) skipKeptTo(key);
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // only a courtesy to other threads; correctness does not depend on it
-    private void writeBatch() {
-        if (batch.isEmpty()) return;
-        backend.write(batch, false);
+    private void compare(byte[] key, byte[] digest) {
+        var value = skipKeptTo(key);
+        if (value == null || !Arrays.equals(SnapshotEncoder.digest(value), digest))
+            throw new CorruptSnapshotException("the revisions from the interrupted transfer differ from the sender's");
+        recordBytes += (long) key.length + value.length;
+        if (Arrays.equals(key, resumeAfter)) closeKept();
+    }
+
+    /** Deletes the kept revisions before this key. Returns the value of the one with this key, or null if there is none. */
+    private byte @Nullable [] skipKeptTo(byte[] key) {
+        while (kept != null && kept.next()) {
+            int order = Arrays.compareUnsigned(kept.key(), key);
+            if (order >= 0) return order == 0 ? kept.value() : null;
+            delete(Bucket.KEY, kept.key());
+        }
+        closeKept();
+        return null;
+    }
+
+    private void closeKept() {
+        if (kept != null) kept.close();
+        kept = null;
+    }
+
+    private void delete(Bucket bucket, byte[] key) {
+        deletions.delete(bucket, key);
+        if (deletions.mutations().size() >= MAX_BATCH_RECORDS) write();
+    }
+
+    /** The puts come first, so that the newest revision is deleted only after a newer one is durable. */
+    private void write() {
+        if (batch.isEmpty() && deletions.isEmpty()) return;
+        if (!batch.isEmpty()) backend.write(batch, true);
+        if (!deletions.isEmpty()) backend.write(deletions, true);
         batch = new WriteBatch();
+        deletions = new WriteBatch();
         batchBytes = 0;
         failpoints.hit("copy-after-batch");
-        Thread.yield();
     }
 
     /**
      * Adds the next chunk. After the last one, the store is complete and durable.
      *
-     * @throws CorruptSnapshotException if the chunk is out of order or corrupt, which makes this restorer unusable
+     * @throws CorruptSnapshotException if the chunk is out of order or corrupt, or if it contradicts the kept revisions.
+     *     The restorer is then unusable, and its store should be deleted
      */
     public void add(ByteBuffer chunk, boolean last) {
         if (complete) throw new CorruptSnapshotException("chunk after the last one");
+        chunkBytes = Math.max(chunkBytes, chunk.remaining());
         decoder.add(chunk);
         if (decoder.isFinished() != last)
             throw new CorruptSnapshotException(
                     last ? "the snapshot is truncated" : "the trailer is not in the last chunk");
         if (last) complete();
+        else if (batchBytes >= (long) BATCH_CHUNKS * chunkBytes
+                || batch.mutations().size() >= MAX_BATCH_RECORDS) write();
     }
 
     private void complete() {
-        writeBatch();
+        // The backend only accepts new revisions above all that it has ever had.
+        if (kept != null)
+            throw new CorruptSnapshotException("the interrupted transfer had newer revisions than the sender");
+        write();
         if (completion.isEmpty()) throw new CorruptSnapshotException("the snapshot has no consistent index");
         failpoints.hit("copy-before-complete");
         backend.write(completion, true);
@@ -86,6 +175,7 @@ public final class SnapshotRestorer implements AutoCloseable {
     /** Closes the backend, unless {@link #takeBackend} was called. */
     @Override
     public void close() {
+        closeKept();
         if (!backendTaken) backend.close();
     }
 }

@@ -19,7 +19,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Manages a member's store directories: {@code db} for its initial store, and {@code db-<index>} for each snapshot
  * received from a leader. The active store is the newest one that matches the WAL, so a received store becomes active
- * when the WAL has its snapshot record. Thread-safe, as long as each store is handled by one thread.
+ * when the WAL has its snapshot record.
+ *
+ * <p>At most one store is <i>pending</i>: it was received, in part or completely, and has not been {@link #takePending
+ * taken} to be installed. The next transfer continues in that store, and the directory keeps its name.
+ *
+ * <p>Thread-safe, as long as each store is handled by one thread.
  */
 public final class StoreDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(StoreDirectories.class);
@@ -38,6 +43,9 @@ public final class StoreDirectories {
     private final Environment environment;
     private final Path parent;
 
+    /** The index in the name of the pending store, or 0 if there is none. */
+    private volatile long pendingIndex;
+
     /** Manages the stores in {@code parent}, which must exist. */
     public StoreDirectories(BackendFactory backendFactory, Environment environment, Path parent) {
         this.backendFactory = backendFactory;
@@ -51,8 +59,8 @@ public final class StoreDirectories {
     }
 
     /**
-     * Opens the store that matches the WAL and deletes all others: those that it replaced, and those that were never
-     * installed, in whatever state a crash left them. If no store matches, nothing is deleted and the oldest one is
+     * Opens the store that matches the WAL. If the newest store is another one and is readable, it becomes the pending
+     * store. All others are deleted, in whatever state a crash left them. If no store matches, nothing is deleted and the oldest one is
      * opened, so that the caller can diagnose the mismatch.
      */
     public OpenStore openFor(WalRecovery wal) {
@@ -60,12 +68,18 @@ public final class StoreDirectories {
         boolean walIsComplete = wal.snapshot().index() == 0;
         if (walIsComplete && names.equals(List.of(INITIAL_NAME))) return openOrCreateInitial();
         UncheckedIOException unreadable = null;
+        pendingIndex = 0;
         for (var name : names.reversed()) {
             OpenStore store = null;
             try {
                 store = open(name);
                 if (matchesWal(store, wal)) {
-                    names.stream().filter(other -> !other.equals(name)).forEach(this::delete);
+                    boolean keepsNewest = unreadable == null && !name.equals(names.getLast());
+                    if (keepsNewest)
+                        pendingIndex = Long.parseUnsignedLong(names.getLast().substring("db-".length()), 16);
+                    for (var other : names) {
+                        if (!other.equals(name) && !other.equals(nameOf(pendingIndex))) delete(other);
+                    }
                     return store;
                 }
                 LOG.info("store {} does not match the WAL", parent.resolve(name));
@@ -141,12 +155,46 @@ public final class StoreDirectories {
     }
 
     /**
-     * Creates an empty store for a snapshot from the leader. No store with the same index may be in use. Blocking I/O.
+     * Starts receiving a snapshot from the leader, which must be newer than every store in use. It continues in the
+     * pending store if that is possible, and otherwise replaces it with an empty one. The pending store must be closed.
+     * Blocking I/O.
      */
     public SnapshotRestorer newRestorer(long clusterId, SnapshotMetadata metadata) {
-        var name = nameOf(metadata.index());
-        delete(name);
-        return new SnapshotRestorer(open(name).backend(), environment.failpoints(), clusterId, metadata);
+        // If a name were ahead of its store, a later snapshot could get the name of the store in use.
+        if (pendingIndex != 0 && pendingIndex <= metadata.index()) {
+            try {
+                return openPending(clusterId, metadata);
+            } catch (UncheckedIOException e) {
+                LOG.warn("failed to read store {}; receiving the whole snapshot again", nameOf(pendingIndex), e);
+            }
+        }
+        deletePendingUpTo(Long.MAX_VALUE);
+        delete(nameOf(metadata.index()));
+        pendingIndex = metadata.index();
+        return openPending(clusterId, metadata);
+    }
+
+    private SnapshotRestorer openPending(long clusterId, SnapshotMetadata metadata) {
+        var backend = open(nameOf(pendingIndex)).backend();
+        try {
+            return new SnapshotRestorer(backend, environment.failpoints(), clusterId, metadata);
+        } catch (RuntimeException e) {
+            try (backend) {
+                throw e;
+            }
+        }
+    }
+
+    /** Returns the name of the pending store, which from now on belongs to the caller. */
+    public String takePending() {
+        var name = nameOf(pendingIndex);
+        pendingIndex = 0;
+        return name;
+    }
+
+    /** Deletes the pending store, which must be closed, if it was created for a snapshot up to this index. Blocking I/O. */
+    public void deletePendingUpTo(long index) {
+        if (pendingIndex != 0 && pendingIndex <= index) delete(takePending());
     }
 
     /** Deletes a closed store, if it exists. Blocking I/O. */

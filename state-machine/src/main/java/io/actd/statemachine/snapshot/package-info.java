@@ -7,6 +7,7 @@
  *   header   = "actdcopy" version:u8 clusterId:u64 index:u64 term:u64 ids(voters) ids(learners)
  *   ids      = count:u32 id:u64*
  *   record   = bucket:u8 keyBytes:u32 valueBytes:u32 key value      buckets and keys ascending
+ *            | 0xff:u8 keyBytes:u32 8:u32 key valueBytes:u32 crc:u32   a revision that the receiver already has
  *   trailer  = 0:u8 records:u64
  * </pre>
  *

@@ -126,6 +126,7 @@ class StoreDirectoriesTest {
                 assertEquals(40, applied);
                 assertTrue(log.lastIndex() >= 60);
             }
+            stores.deletePendingUpTo(Long.MAX_VALUE);
             assertEquals(List.of(store.name()), disk.list(SNAP));
         }
     }
@@ -144,7 +145,7 @@ class StoreDirectoriesTest {
     }
 
     @Test
-    void storeNeverInstalled_isDeletedAtStartup() throws IOException {
+    void storeNeverInstalled_isPendingAfterARestart() throws IOException {
         disk.createDirectories(SNAP);
         var leader = SampleStores.random(7, 100, 3);
         try (var wal = Wal.create(environment, WAL, new WalMetadata(1, CLUSTER), OPTIONS)) {
@@ -158,8 +159,12 @@ class StoreDirectoriesTest {
             wal.append(new WalBatch(List.of(), null, metadata(150, 3), true));
         }
         try (var wal = Wal.open(environment, WAL, OPTIONS)) {
+            stores.takePending();
             assertEquals("db", stores.openFor(wal.recovered()).name());
         }
+        stores.deletePendingUpTo(99);
+        assertEquals(List.of("db", StoreDirectories.nameOf(100)), disk.list(SNAP));
+        stores.deletePendingUpTo(180);
         assertEquals(List.of("db"), disk.list(SNAP));
     }
 

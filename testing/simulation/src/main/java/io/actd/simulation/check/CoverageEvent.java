@@ -12,6 +12,10 @@ public enum CoverageEvent {
     STARTED_FROM_CHECKPOINT,
     /** A member that had started from a checkpoint found a damaged value. */
     DAMAGE_FOUND_AFTER_START,
+    /** A snapshot transfer was completed in the store of an interrupted one. */
+    TRANSFER_RESUMED,
+    /** A resumed transfer was rejected, because the store of the interrupted one was damaged or did not fit. */
+    RESUMED_TRANSFER_REJECTED,
     /** A write has an unknown outcome, because its response was lost. */
     RESPONSE_LOST,
     /** A linearizable read succeeded. */

@@ -6,6 +6,7 @@ import io.actd.raft.EntryId;
 import io.actd.raft.Message;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.ObservedJournal;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ public final class RaftInvariants {
 
     private final List<Host> hosts;
     private final LongConsumer onLeaderElected;
+    private final Map<CoverageEvent, Long> transfers = new EnumMap<>(CoverageEvent.class);
     private final Consumer<String> onViolation;
     private final Map<Long, Long> leaders = new TreeMap<>(); // by term
     private final Map<Vote, Long> votes = new HashMap<>();
@@ -109,9 +111,10 @@ public final class RaftInvariants {
                     + Long.toHexString(member));
     }
 
-    /** Adds the number of leader changes, replaced entries and installed snapshots to {@code coverage}. */
+    /** Adds the number of leader changes, replaced entries, installed snapshots and resumed transfers to {@code coverage}. */
     public void addTo(Map<CoverageEvent, Long> coverage) {
         coverage.put(CoverageEvent.LEADER_CHANGED, leaderChanges());
+        coverage.putAll(transfers);
         logs.addTo(coverage);
     }
 
@@ -161,6 +164,10 @@ public final class RaftInvariants {
 
     /** Checks a peer message; call for every message when it is sent. */
     public void onSent(PeerMessage message) {
+        if (message instanceof PeerMessage.SnapshotAck ack && !ack.resumeAfter().isEmpty()) {
+            if (ack.complete()) transfers.merge(CoverageEvent.TRANSFER_RESUMED, 1L, Long::sum);
+            if (!ack.failure().isEmpty()) transfers.merge(CoverageEvent.RESUMED_TRANSFER_REJECTED, 1L, Long::sum);
+        }
         if (!(message instanceof PeerMessage.Raft raft)) return;
         switch (raft.message()) {
             case Message.RequestVoteResponse response -> {

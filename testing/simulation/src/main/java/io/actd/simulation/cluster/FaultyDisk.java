@@ -229,6 +229,21 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     }
 
     /**
+     * In one of three cases, flips a bit in the newest store of a member that has crashed while it received a snapshot into
+     * that store. The disk does not count as corrupt, because the member must recover by itself.
+     */
+    void maybeDamageNewestStore(Path stores) {
+        if (random.nextInt(3) > 0) return;
+        try {
+            var newest = disk.copy().list(stores).getLast(); // the copy has no faults
+            var bit = disk.randomBit(random, path -> path.startsWith(stores.resolve(newest)));
+            if (bit != null) flip(bit);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
      * Flips the bit back, unless its byte has changed since {@link #flipBit}. The next start shows whether the files
      * are intact.
      */

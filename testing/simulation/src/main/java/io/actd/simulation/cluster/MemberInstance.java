@@ -27,6 +27,7 @@ import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.SimulatedSystem;
 import io.actd.simulation.scheduler.VirtualProcess;
+import io.actd.statemachine.StateMachine;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,6 +50,9 @@ import scala.concurrent.ExecutionContext;
  */
 final class MemberInstance {
     private static final long WAL_SEGMENT_BYTES = 32 << 10;
+
+    /** Small, so that a transfer has several batches between which it can be interrupted. */
+    private static final int SNAPSHOT_CHUNK_BYTES = 256;
 
     /** Small, so that the workload's records fill several files. */
     private static final long SCRUB_NANOS = 500_000_000;
@@ -92,6 +96,7 @@ final class MemberInstance {
         // Keeps only a short log in memory, so that lagging peers often need entries from disk.
         var memory = MemoryBudgets.ofHeap(1 << 30)
                 .withLimit(LogMemory.ENTRIES, host.config().catchupEntries() * ENTRY_BYTES / 2);
+        if (random.nextBoolean()) memory = memory.withLimit(StateMachine.REPLACED_INDEX, 0);
         if (host.hasSmallBudgets())
             memory = memory.withLimit(Budget.REQUESTS, SMALL_BUDGET_BYTES)
                     .withLimit(Budget.REPLIES, SMALL_BUDGET_BYTES)
@@ -105,7 +110,8 @@ final class MemberInstance {
         return new StorageSettings(
                 (directory, same) ->
                         new SerializedBackend(SplitBackend.open(directory, databases, environment, BLOBS), process),
-                WAL_SEGMENT_BYTES);
+                WAL_SEGMENT_BYTES,
+                SNAPSHOT_CHUNK_BYTES);
     }
 
     VirtualProcess process() {

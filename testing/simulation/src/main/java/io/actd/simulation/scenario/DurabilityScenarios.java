@@ -149,6 +149,22 @@ final class DurabilityScenarios {
                         new Step(4_000, Kind.MOVE_LEADER, SECOND_NEXT_HOST),
                         new Step(4_600, Kind.MOVE_LEADER, NEXT_HOST))
                 .requires(event(CoverageEvent.SNAPSHOT_INSTALLED), event(CoverageEvent.LEADER_CHANGED));
+        all.add(
+                        "D22",
+                        "snapshot transfers are interrupted and resumed, while the store is compacted and the leader changes")
+                .clients(4, Mix.WRITES, 15)
+                .shortLog()
+                .rounds(
+                        7_000,
+                        new Step(0, Kind.ISOLATE, RANDOM_HOST, 3_000),
+                        crashAt(100, RANDOM_HOST, "copy-after-batch", true),
+                        crashAt(200, RANDOM_HOST, "copy-before-complete", false),
+                        new Step(4_000, Kind.MOVE_LEADER, NEXT_HOST))
+                .requires(
+                        crash("copy-after-batch"),
+                        event(CoverageEvent.COMPACTED),
+                        event(CoverageEvent.TRANSFER_RESUMED),
+                        event(CoverageEvent.RESUMED_TRANSFER_REJECTED));
         all.add("D20", "a disk is full for a while")
                 .rounds(8_000, new Step(0, Kind.DISK_FULL, RANDOM_HOST, 3_000, 1 << 12))
                 .requires(fault(Kind.DISK_FULL));
