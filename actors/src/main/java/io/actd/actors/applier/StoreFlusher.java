@@ -191,6 +191,8 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         } catch (UncheckedIOException e) {
             if (state.store().reportIfDamaged(e)) return false;
             throw e;
+        } catch (BackendClosedException e) {
+            return false; // the key index was freed, because a snapshot is being loaded
         }
     }
 

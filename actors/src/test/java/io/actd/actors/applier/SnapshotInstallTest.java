@@ -13,6 +13,7 @@ import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Clock;
@@ -40,6 +41,7 @@ import io.actd.statemachine.snapshot.StoreDirectories;
 import io.actd.statemachine.testkit.Operations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -146,6 +148,12 @@ class SnapshotInstallTest {
 
     /** A snapshot of the leader's current store, as the receiver would provide it. */
     private ReceivedSnapshot received() {
+        var store = receivedStore();
+        return new ReceivedSnapshot(
+                store.name(), state.load(new BufferedBackend(store.backend(), environment.failpoints())));
+    }
+
+    private StoreDirectories.OpenStore receivedStore() {
         var flush = leader.beginFlush();
         if (flush != null) flush.run();
         try (var encoder = SnapshotEncoder.of(leader, 9, SnapshotEncoder.CHUNK_BYTES)) {
@@ -156,9 +164,7 @@ class SnapshotInstallTest {
                     restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
                 } while (!chunk.last());
             }
-            var store = stores.open(stores.takePending());
-            return new ReceivedSnapshot(
-                    store.name(), state.load(new BufferedBackend(store.backend(), environment.failpoints())));
+            return stores.open(stores.takePending());
         }
     }
 
@@ -232,6 +238,19 @@ class SnapshotInstallTest {
         applier.tell(new Applier.Install(snapshot));
         awaitApplied(100);
         assertEquals(hashKv(leader), hashKv(state));
+    }
+
+    @Test
+    void receivedStore_isLoadedWithoutReadingItsValues() throws IOException {
+        for (int i = 0; i < 40; i++) write("key".repeat(1000) + i % 30);
+        var store = receivedStore();
+        try (var files = Files.list(snap.resolve(store.name()).resolve(BlobBackend.BLOBS))) {
+            for (var file : files.toList()) Files.write(file, new byte[0]);
+        }
+        state.install(state.load(new BufferedBackend(store.backend(), environment.failpoints())))
+                .close();
+        assertEquals(30, state.store().keyCount());
+        assertEquals(leader.store().sizeInUseBytes(), state.store().sizeInUseBytes());
     }
 
     @Test

@@ -130,6 +130,11 @@ public interface Backend extends AutoCloseable {
 
         byte[] value();
 
+        /** Returns the {@link Checksum#digest} of the value. A backend that stores it does not read the value. */
+        default long digest() {
+            return Checksum.digest(value());
+        }
+
         @Override
         void close();
     }

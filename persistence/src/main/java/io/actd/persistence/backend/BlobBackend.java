@@ -209,6 +209,12 @@ public final class BlobBackend implements Backend {
         }
 
         @Override
+        public long digest() {
+            var pointer = BlobPointer.decode(pointers.value());
+            return pointer == null ? Checksum.digest(value()) : Checksum.digest(pointer.length(), pointer.crc());
+        }
+
+        @Override
         public void close() {
             try (pointers) {
                 reader.close();

@@ -71,4 +71,13 @@ public final class Checksum {
     public long length() {
         return length;
     }
+
+    /** Returns the length of a value in the upper half, and its CRC-32C in the lower half. */
+    public static long digest(byte[] value) {
+        return digest(value.length, of(value));
+    }
+
+    static long digest(int length, int crc) {
+        return ((long) length << Integer.SIZE) | Integer.toUnsignedLong(crc);
+    }
 }

@@ -104,7 +104,7 @@ final class KeyIndex {
 
     /** Updates every key of the leaf that has this key, and packs the leaf once. */
     synchronized void updateLeaf(byte[] key, KeyNode.Update update) {
-        setRoot(KeyNode.root(root.withLeafUpdated(key, update)));
+        setRoot(KeyNode.root(root().withLeafUpdated(key, update)));
     }
 
     /**

@@ -9,6 +9,7 @@ import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.persistence.mvcc.CheckpointFile.Segment;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,12 @@ final class StoreLoader {
         for (var listener : listeners) listener.onCompacted(compactedRevision);
         long bytes = Math.max(0, backend.sizeBytes() - all.bytes());
         var progress = environment.startProgress("reading the store", Unit.BYTES, bytes);
+        Consumer<KeyChange> received = change -> {
+            add(change, storedBytes(change.key(), change.recordBytes()));
+            progress.add(change.recordBytes());
+        };
+        if (segments.isEmpty() && ReceivedChanges.drain(environment.disk(), backend.checkpointTarget(), received))
+            return;
         var from = segments.isEmpty() ? new byte[0] : RevisionKeys.start(lastMain + 1);
         try (var records = backend.scan(Bucket.KEY, from, null)) {
             while (records.next()) {
@@ -83,7 +90,8 @@ final class StoreLoader {
             progress.add(saved.size());
             var history = saved.compacted(finished);
             if (history == null) return null;
-            for (int at = 0; at < history.size(); at++) count(history.main(at), storedBytes(key, history, at));
+            for (int at = 0; at < history.size(); at++)
+                count(history.main(at), storedBytes(key, history.recordBytes(at)));
             if (history.lease != 0) leases.put(key, history.lease);
             return history;
         });
@@ -105,10 +113,11 @@ final class StoreLoader {
         LOG.atInfo().addKeyValue("revision", lastMain).log("loaded the key index from its checkpoint");
     }
 
-    private static long storedBytes(byte[] key, KeyHistory history, int at) {
-        return history.isTombstone(at)
+    /** @param recordBytes 0 for a tombstone, and for the placeholder without a key */
+    private static long storedBytes(byte[] key, int recordBytes) {
+        return recordBytes == 0 && key.length > 0
                 ? RevisionKeys.PUT_LENGTH + 1L + KeyValueDecoder.tombstone(key).length
-                : (long) RevisionKeys.PUT_LENGTH + history.recordBytes(at);
+                : (long) RevisionKeys.PUT_LENGTH + recordBytes;
     }
 
     private void count(long main, long bytes) {
@@ -118,10 +127,13 @@ final class StoreLoader {
 
     /** Adds the next record. */
     void add(byte[] recordKey, byte[] record) {
-        if (RevisionKeys.main(recordKey) != lastMain) listeners.forEach(WriteListener::onCommit);
-        lastMain = RevisionKeys.main(recordKey);
-        count(lastMain, (long) recordKey.length + record.length);
-        var change = KeyChange.of(recordKey, record);
+        add(KeyChange.of(recordKey, record), (long) recordKey.length + record.length);
+    }
+
+    private void add(KeyChange change, long storedBytes) {
+        if (change.main() != lastMain) listeners.forEach(WriteListener::onCommit);
+        lastMain = change.main();
+        count(lastMain, storedBytes);
         // --bump-revision leaves a placeholder record, which has a revision but no key.
         if (change.key().length == 0) return;
         index.add(change);
@@ -129,7 +141,7 @@ final class StoreLoader {
         var key = UnsafeByteOperations.unsafeWrap(change.key());
         for (var listener : listeners) {
             // A tombstone does not say why the key was deleted. If the key had a lease, that lease has probably ended.
-            if (RevisionKeys.isTombstone(recordKey)) listener.onDelete(key, lastMain, formerLease != 0);
+            if (change.recordBytes() == 0) listener.onDelete(key, lastMain, formerLease != 0);
             else listener.onPut(key, change.liveBytes() - key.size());
         }
     }

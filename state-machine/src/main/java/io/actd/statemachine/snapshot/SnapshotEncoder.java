@@ -1,5 +1,6 @@
 package io.actd.statemachine.snapshot;
 
+import com.google.common.primitives.Longs;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.raft.SnapshotMetadata;
@@ -25,7 +26,7 @@ public final class SnapshotEncoder implements AutoCloseable {
     static final int RECORD_HEADER_BYTES = 1 + 2 * Integer.BYTES;
     static final byte TRAILER = 0;
 
-    /** Takes the place of the bucket in a record that has the {@link #digest} of a revision instead of its value. */
+    /** Takes the place of the bucket in a record that has the {@link Backend.Cursor#digest digest} of a revision instead of its value. */
     static final byte DIGEST = -1;
 
     /** A chunk ends early once its digests stand for this many chunks, so that each chunk is verified in a short time. */
@@ -96,16 +97,6 @@ public final class SnapshotEncoder implements AutoCloseable {
         resumeAfter = key;
     }
 
-    /** Returns the length and the CRC-32C of a value. */
-    static byte[] digest(byte[] value) {
-        var checksum = new CRC32C();
-        checksum.update(value);
-        return ByteBuffer.allocate(2 * Integer.BYTES)
-                .putInt(value.length)
-                .putInt((int) checksum.getValue())
-                .array();
-    }
-
     /** Returns the next chunk. Must not be called after the last one. */
     public Chunk next() {
         var chunk = new byte[chunkBytes];
@@ -142,18 +133,24 @@ public final class SnapshotEncoder implements AutoCloseable {
             if (nextBucket == BUCKETS.length) encodeTrailer();
             else records = view.scan(BUCKETS[nextBucket++], new byte[0], null);
         } else if (current.next()) {
-            encodeRecord(BUCKETS[nextBucket - 1], current.key(), current.value());
+            encodeRecord(BUCKETS[nextBucket - 1], current);
         } else {
             current.close();
             records = null;
         }
     }
 
-    private void encodeRecord(Bucket bucket, byte[] key, byte[] value) {
-        recordBytes += (long) key.length + value.length;
-        boolean received = bucket == Bucket.KEY && resumeAfter != null && Arrays.compareUnsigned(key, resumeAfter) <= 0;
-        if (received) encodeRecord(DIGEST, key, digest(value));
-        else encodeRecord(bucket.number(), key, value);
+    private void encodeRecord(Bucket bucket, Backend.Cursor record) {
+        var key = record.key();
+        if (bucket == Bucket.KEY && resumeAfter != null && Arrays.compareUnsigned(key, resumeAfter) <= 0) {
+            long digest = record.digest();
+            recordBytes += key.length + (digest >>> Integer.SIZE);
+            encodeRecord(DIGEST, key, Longs.toByteArray(digest));
+        } else {
+            var value = record.value();
+            recordBytes += (long) key.length + value.length;
+            encodeRecord(bucket.number(), key, value);
+        }
     }
 
     private void encodeRecord(byte type, byte[] key, byte[] value) {

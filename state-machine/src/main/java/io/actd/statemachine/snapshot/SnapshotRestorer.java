@@ -1,9 +1,13 @@
 package io.actd.statemachine.snapshot;
 
+import com.google.common.primitives.Longs;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.Checksum;
 import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.mvcc.ReceivedChanges;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.ConsistentIndex;
 import java.nio.ByteBuffer;
@@ -32,6 +36,7 @@ public final class SnapshotRestorer implements AutoCloseable {
     private final Backend backend;
     private final Failpoints failpoints;
     private final SnapshotDecoder decoder;
+    private final ReceivedChanges changes;
     private final byte @Nullable [] resumeAfter;
     private final WriteBatch completion = new WriteBatch();
     private WriteBatch batch = new WriteBatch();
@@ -47,13 +52,14 @@ public final class SnapshotRestorer implements AutoCloseable {
     private boolean backendTaken;
 
     /** Takes ownership of a backend that is empty, or that only earlier restorers have written to. */
-    SnapshotRestorer(Backend backend, Failpoints failpoints, long clusterId, SnapshotMetadata metadata) {
+    SnapshotRestorer(Backend backend, Environment environment, long clusterId, SnapshotMetadata metadata) {
         this.backend = backend;
-        this.failpoints = failpoints;
+        this.failpoints = environment.failpoints();
         this.decoder = new SnapshotDecoder(new SnapshotHeader(clusterId, metadata), this::put, this::compare);
         clear(Bucket.META); // first, because it has the consistent index
         EnumSet.complementOf(EnumSet.of(Bucket.KEY, Bucket.META)).forEach(this::clear);
         this.resumeAfter = newestRevision(backend);
+        this.changes = new ReceivedChanges(environment.disk(), backend.checkpointTarget());
         if (resumeAfter != null) kept = backend.scan(Bucket.KEY, FIRST, null);
     }
 
@@ -84,7 +90,7 @@ public final class SnapshotRestorer implements AutoCloseable {
 
     private void put(Bucket bucket, byte[] key, byte[] value) {
         if (bucket == Bucket.KEY && kept != null && Arrays.compareUnsigned(key, resumeAfter) <= 0) {
-            compare(key, SnapshotEncoder.digest(value));
+            compare(key, digest(value));
             return;
         }
         // The backend must not take the deletions for a part of the compaction that bucket meta records.
@@ -92,15 +98,22 @@ public final class SnapshotRestorer implements AutoCloseable {
         (ConsistentIndex.isIndex(bucket, key) ? completion : batch).put(bucket, key, value);
         batchBytes += (long) key.length + value.length;
         recordBytes += (long) key.length + value.length;
-        if (bucket == Bucket.KEY && kept != null) skipKeptTo(key);
+        if (bucket != Bucket.KEY) return;
+        changes.add(key, value);
+        skipKeptTo(key);
     }
 
     private void compare(byte[] key, byte[] digest) {
         var value = skipKeptTo(key);
-        if (value == null || !Arrays.equals(SnapshotEncoder.digest(value), digest))
+        if (value == null || !Arrays.equals(digest(value), digest))
             throw new CorruptSnapshotException("the revisions from the interrupted transfer differ from the sender's");
         recordBytes += (long) key.length + value.length;
+        changes.add(key, value);
         if (Arrays.equals(key, resumeAfter)) closeKept();
+    }
+
+    private static byte[] digest(byte[] value) {
+        return Longs.toByteArray(Checksum.digest(value));
     }
 
     /** Deletes the kept revisions before this key. Returns the value of the one with this key, or null if there is none. */
@@ -159,6 +172,7 @@ public final class SnapshotRestorer implements AutoCloseable {
             throw new CorruptSnapshotException("the interrupted transfer had newer revisions than the sender");
         write();
         if (completion.isEmpty()) throw new CorruptSnapshotException("the snapshot has no consistent index");
+        changes.finish();
         failpoints.hit("copy-before-complete");
         backend.write(completion, true);
         complete = true;
@@ -175,7 +189,9 @@ public final class SnapshotRestorer implements AutoCloseable {
     /** Closes the backend, unless {@link #takeBackend} was called. */
     @Override
     public void close() {
-        closeKept();
-        if (!backendTaken) backend.close();
+        try (changes) {
+            closeKept();
+            if (!backendTaken) backend.close();
+        }
     }
 }

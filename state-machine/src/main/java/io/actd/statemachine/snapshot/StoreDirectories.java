@@ -177,7 +177,7 @@ public final class StoreDirectories {
     private SnapshotRestorer openPending(long clusterId, SnapshotMetadata metadata) {
         var backend = open(nameOf(pendingIndex)).backend();
         try {
-            return new SnapshotRestorer(backend, environment.failpoints(), clusterId, metadata);
+            return new SnapshotRestorer(backend, environment, clusterId, metadata);
         } catch (RuntimeException e) {
             try (backend) {
                 throw e;

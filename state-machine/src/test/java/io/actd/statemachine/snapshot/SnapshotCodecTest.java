@@ -8,17 +8,23 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.snapshot.SnapshotEncoder.Chunk;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** The receiver gets exactly the sender's store, or no store. */
 class SnapshotCodecTest {
+    private static final Environment ENVIRONMENT =
+            new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
     private static final SnapshotMetadata METADATA = metadata(42, 3);
 
     private final MemoryBackend received = new MemoryBackend();
@@ -28,7 +34,7 @@ class SnapshotCodecTest {
     }
 
     private void build(List<Chunk> chunks, long clusterId, SnapshotMetadata metadata) {
-        var restorer = new SnapshotRestorer(received, new Failpoints(), clusterId, metadata);
+        var restorer = new SnapshotRestorer(received, ENVIRONMENT, clusterId, metadata);
         for (var chunk : chunks) restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
     }
 
@@ -44,7 +50,7 @@ class SnapshotCodecTest {
             var original = SampleStores.random(seed, 42, 3);
             for (int chunkBytes : new int[] {5, 13, 64, 1000, 1 << 20}) {
                 var snapshot = new MemoryBackend();
-                var restorer = new SnapshotRestorer(snapshot, new Failpoints(), CLUSTER, METADATA);
+                var restorer = new SnapshotRestorer(snapshot, ENVIRONMENT, CLUSTER, METADATA);
                 SampleStores.chunks(original, chunkBytes)
                         .forEach(chunk -> restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last()));
                 assertEquals(SampleStores.records(original), SampleStores.records(snapshot));
@@ -57,7 +63,7 @@ class SnapshotCodecTest {
         var original = SampleStores.random(1, 42, 3);
         var before = SampleStores.records(original);
         try (var snapshot = SnapshotEncoder.of(original.view(), CLUSTER, 50)) {
-            var restorer = new SnapshotRestorer(received, new Failpoints(), CLUSTER, snapshot.metadata());
+            var restorer = new SnapshotRestorer(received, ENVIRONMENT, CLUSTER, snapshot.metadata());
             for (long index = 43; ; index++) {
                 var later = new WriteBatch();
                 SampleStores.meta(later, "consistent_index", index);
@@ -74,7 +80,7 @@ class SnapshotCodecTest {
     @Test
     void beforeTheLastChunk_storeIsIncomplete() {
         var chunks = SampleStores.chunks(SampleStores.random(1, 42, 3), 100);
-        var restorer = new SnapshotRestorer(received, new Failpoints(), CLUSTER, METADATA);
+        var restorer = new SnapshotRestorer(received, ENVIRONMENT, CLUSTER, METADATA);
         for (var chunk : chunks) {
             assertFalse(SampleStores.isComplete(received));
             restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());

@@ -11,7 +11,10 @@ import io.actd.fuzzing.SampleState;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.raft.Membership;
 import io.actd.raft.SnapshotMetadata;
@@ -21,11 +24,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 /** An input is a snapshot without its checksums. It is received with those of the original and with its own, and then loaded. */
 class PeerSnapshotFuzzTest extends FuzzTarget {
+    private static final Environment ENVIRONMENT =
+            new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
     private static final long CLUSTER_ID = 9;
     private static final int CHUNK_BYTES = 50;
 
@@ -64,7 +70,7 @@ class PeerSnapshotFuzzTest extends FuzzTarget {
     /** Returns null if the snapshot is rejected. */
     private Backend receive(byte[] stream, byte[] checksummed) {
         var backend = new MemoryBackend();
-        var restorer = new SnapshotRestorer(backend, new Failpoints(), CLUSTER_ID, metadata);
+        var restorer = new SnapshotRestorer(backend, ENVIRONMENT, CLUSTER_ID, metadata);
         var crc = new CRC32C();
         try {
             for (int at = 0; at < stream.length; at += CHUNK_BYTES) {
