@@ -91,6 +91,9 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     /** The chunk that {@link #current} needs next. */
     private long nextSeq;
 
+    /** The chunks that have arrived before an earlier one, by their position. At most one window. */
+    private final Map<Long, SnapshotChunk> waiting = new HashMap<>();
+
     private @Nullable CompleteSnapshot complete;
     /** The loaded snapshot that the applier has not installed yet. */
     private @Nullable Opened opened;
@@ -191,9 +194,11 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         accept(current, first);
     }
 
-    private void accept(IncomingSnapshot transfer, SnapshotChunk chunk) {
+    private void accept(IncomingSnapshot transfer, SnapshotChunk arrived) {
         lastChunkNanos = now();
-        if (chunk.seq() == nextSeq) {
+        long ahead = arrived.seq() - nextSeq;
+        if (ahead >= 0 && ahead < dependencies.settings().windowChunks()) waiting.put(arrived.seq(), arrived);
+        for (var chunk = waiting.remove(nextSeq); chunk != null; chunk = waiting.remove(nextSeq)) {
             long startNanos = now();
             try {
                 long before = transfer.restorer.recordBytes();
@@ -215,11 +220,12 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
                 return;
             }
         }
-        acknowledge(chunk, nextSeq, false);
+        acknowledge(arrived, nextSeq, false);
     }
 
     private void finish(IncomingSnapshot transfer) {
         current = null;
+        waiting.clear();
         complete = new CompleteSnapshot(transfer.metadata, transfer.restorer.takeBackend());
         log(Level.INFO, transfer.metadata, "received and saved database snapshot");
     }
@@ -312,6 +318,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         if (current == null) return;
         dependencies.metrics().onReceiveFailed(current.from);
         current.restorer.close();
+        waiting.clear();
         current = null;
     }
 

@@ -159,7 +159,7 @@ final class DurabilityScenarios {
                         new Step(0, Kind.ISOLATE, RANDOM_HOST, 3_000),
                         crashAt(100, RANDOM_HOST, "copy-after-batch", true),
                         crashAt(200, RANDOM_HOST, "copy-before-complete", false),
-                        new Step(4_000, Kind.MOVE_LEADER, NEXT_HOST))
+                        new Step(4_500, Kind.MOVE_LEADER, NEXT_HOST))
                 .requires(
                         crash("copy-after-batch"),
                         event(CoverageEvent.COMPACTED),
