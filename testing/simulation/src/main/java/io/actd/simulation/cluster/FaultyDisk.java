@@ -229,14 +229,16 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     }
 
     /**
-     * In one of three cases, flips a bit in the newest store of a member that has crashed while it received a snapshot into
+     * In two of three cases, flips a bit in the newest store of a member that has crashed while it received a snapshot into
      * that store. The disk does not count as corrupt, because the member must recover by itself.
      */
     void maybeDamageNewestStore(Path stores) {
-        if (random.nextInt(3) > 0) return;
+        if (random.nextInt(3) == 0) return;
         try {
-            var newest = disk.copy().list(stores).getLast(); // the copy has no faults
-            var bit = disk.randomBit(random, path -> path.startsWith(stores.resolve(newest)));
+            var newest = stores.resolve(disk.copy().list(stores).getLast()); // the copy has no faults
+            // Damage in a blob file is found only during the resumed transfer, and all other damage before it.
+            var damaged = random.nextInt(4) == 0 ? newest : newest.resolve(BlobBackend.BLOBS);
+            var bit = disk.randomBit(random, path -> path.startsWith(damaged));
             if (bit != null) flip(bit);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

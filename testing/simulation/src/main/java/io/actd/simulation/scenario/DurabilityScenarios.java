@@ -152,14 +152,14 @@ final class DurabilityScenarios {
         all.add(
                         "D22",
                         "snapshot transfers are interrupted and resumed, while the store is compacted and the leader changes")
-                .clients(4, Mix.WRITES, 15)
+                .clients(4, Mix.WRITES, 6)
                 .shortLog()
                 .rounds(
                         7_000,
-                        new Step(0, Kind.ISOLATE, RANDOM_HOST, 3_000),
+                        new Step(0, Kind.ISOLATE, RANDOM_HOST, 4_000),
                         crashAt(100, RANDOM_HOST, "copy-after-batch", true),
                         crashAt(200, RANDOM_HOST, "copy-before-complete", false),
-                        new Step(4_500, Kind.MOVE_LEADER, NEXT_HOST))
+                        new Step(5_500, Kind.MOVE_LEADER, NEXT_HOST))
                 .requires(
                         crash("copy-after-batch"),
                         event(CoverageEvent.COMPACTED),
