@@ -170,6 +170,12 @@ abstract sealed class KeyNode {
 
     /** Nodes of equal height, in order. */
     static final class Branch extends KeyNode {
+        /** The number of keys in a subtree that existed at a revision. */
+        record Count(ReadRevision revision, long keys) {}
+
+        /** The last count at an older revision. It stays valid, because creating or deleting a key copies this node. */
+        volatile @Nullable Count lastCount;
+
         final KeyNode[] children;
         /** A lower bound for the keys of each child; the first child may also have smaller keys. */
         private final byte[][] keys;

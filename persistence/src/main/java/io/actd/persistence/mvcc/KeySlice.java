@@ -36,7 +36,8 @@ public final class KeySlice {
 
     /**
      * Counts the keys that existed at a revision, which must not be compacted. Visits only subtrees in which keys were
-     * created or deleted since then.
+     * created or deleted since then. Each page of a list counts at the same revision, and visits only those that have changed since the
+     * previous page.
      */
     public long count(long revision) {
         return count(ReadRevision.of(revision));
@@ -47,7 +48,8 @@ public final class KeySlice {
     }
 
     private static long count(KeyNode node, byte @Nullable [] from, byte @Nullable [] to, ReadRevision revision) {
-        if (from == null && to == null && node.livenessRevision <= revision.complete()) return node.live;
+        boolean whole = from == null && to == null;
+        if (whole && node.livenessRevision <= revision.complete()) return node.live;
         long count = 0;
         switch (node) {
             case Leaf leaf -> {
@@ -57,11 +59,14 @@ public final class KeySlice {
                 }
             }
             case Branch branch -> {
+                var known = branch.lastCount;
+                if (whole && known != null && known.revision().equals(revision)) return known.keys();
                 int first = from == null ? 0 : branch.childOf(from);
                 int last = to == null ? branch.children.length - 1 : branch.childOf(to);
                 for (int i = first; i <= last; i++) {
                     count += count(branch.children[i], i == first ? from : null, i == last ? to : null, revision);
                 }
+                if (whole) branch.lastCount = new Branch.Count(revision, count);
             }
         }
         return count;
