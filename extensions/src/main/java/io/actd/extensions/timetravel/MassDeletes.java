@@ -48,7 +48,7 @@ final class MassDeletes implements WriteListener {
         }
 
         private Run plus(Run later) {
-            int length = 0;
+            int length = later.prefix.startsWith(prefix) ? prefix.size() : 0;
             int limit = Math.min(prefix.size(), later.prefix.size());
             while (length < limit && prefix.byteAt(length) == later.prefix.byteAt(length)) length++;
             // One more sample whenever the number of keys has doubled.

@@ -13,6 +13,9 @@ public interface Backend extends AutoCloseable {
     /** Returns the value of a key, or null if there is none. */
     byte @Nullable [] get(Bucket bucket, byte[] key);
 
+    /** Hints that the records which are stored near this one of bucket {@code key} will be read soon. Blocking I/O. */
+    default void readAround(byte[] key) {}
+
     /**
      * Returns the records with {@code from <= key < to} as of this call; a null {@code to} means no upper bound. The
      * cursor must be closed.

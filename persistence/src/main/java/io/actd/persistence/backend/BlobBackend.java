@@ -60,6 +60,14 @@ public final class BlobBackend implements Backend {
     }
 
     @Override
+    public void readAround(byte[] key) {
+        try (var reader = files.newReader()) {
+            var pointer = pointers.find(key);
+            if (pointer != null && !pointer.isInline()) reader.readAround(pointer);
+        }
+    }
+
+    @Override
     public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
         return owning(files.newReader(), reader -> new BlobCursor(database.scan(bucket, from, to), reader));
     }

@@ -177,6 +177,16 @@ final class BlobFiles implements AutoCloseable {
                     path(pointer.file()), "the value at byte " + pointer.offset() + " has a wrong checksum");
         }
 
+        /** See {@link Disk.DiskFile#readAround}. */
+        void readAround(BlobPointer pointer) {
+            var file = open.get(pointer.file());
+            try {
+                if (file != null) file.readAround(pointer.offset());
+            } catch (IOException e) {
+                throw failure(e);
+            }
+        }
+
         /** Returns another reader that keeps the same files. */
         Reader copy() {
             synchronized (BlobFiles.this) {

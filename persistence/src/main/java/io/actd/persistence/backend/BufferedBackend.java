@@ -82,6 +82,11 @@ public final class BufferedBackend implements AutoCloseable {
         }
     }
 
+    /** See {@link Backend#readAround}. */
+    public void readAround(byte[] key) {
+        delegate.readAround(key);
+    }
+
     /** Passes each key and value of a bucket to {@code action}, in key order. */
     public void forEach(Bucket bucket, BiConsumer<byte[], byte[]> action) {
         try (var cursor = scan(bucket, new byte[0], null)) {

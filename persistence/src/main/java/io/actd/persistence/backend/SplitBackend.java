@@ -211,6 +211,11 @@ public final class SplitBackend implements Backend {
     }
 
     @Override
+    public void readAround(byte[] key) {
+        revisions.readAround(key);
+    }
+
+    @Override
     public View view() {
         while (true) {
             long started = writesStarted.get();

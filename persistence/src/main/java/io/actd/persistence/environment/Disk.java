@@ -56,6 +56,9 @@ public interface Disk {
          */
         int read(ByteBuffer into, long position) throws IOException;
 
+        /** Loads the bytes around a position into the operating system's page cache, if that displaces nothing. It is only a hint. */
+        default void readAround(long position) throws IOException {}
+
         /** Writes all remaining bytes of the buffers in order, starting at {@code position}. */
         void write(ByteBuffer[] buffers, long position) throws IOException;
 

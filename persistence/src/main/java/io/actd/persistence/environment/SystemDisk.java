@@ -2,7 +2,9 @@ package io.actd.persistence.environment;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -84,6 +86,25 @@ public final class SystemDisk implements Disk {
 
     private record SystemFile(FileChannel channel) implements DiskFile {
         private static final int ZERO_BYTES_PER_SYNC = 512 << 10;
+        /** A disk delivers this much in the time of a few small reads. */
+        private static final int READ_AROUND_BYTES = 512 << 10;
+
+        private static final long MIN_FREE_MEMORY_BYTES = 256 << 20;
+
+        /** Initialized on first use. Nobody looks at the bytes, so all threads share them. */
+        private static final class Discarded {
+            static final ByteBuffer BYTES = ByteBuffer.allocateDirect(READ_AROUND_BYTES);
+
+            private Discarded() {}
+        }
+
+        /** The JDK reports the free memory of the container if that has a limit, and does not count the page cache as free. */
+        @Override
+        public void readAround(long position) throws IOException {
+            if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+                    && system.getFreeMemorySize() > MIN_FREE_MEMORY_BYTES)
+                channel.read(Discarded.BYTES.duplicate(), position - position % READ_AROUND_BYTES);
+        }
 
         @Override
         public long size() throws IOException {

@@ -5,6 +5,7 @@ import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.Varints;
+import io.actd.persistence.environment.Clock;
 import io.actd.protocol.mvcc.KeyValue;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -18,7 +19,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches records by revision: from the cache, then from the write buffer, then from the backend. Thread-safe. */
-record KeyValueReader(BufferedBackend backend, RecordCache cache, Consumer<UncheckedIOException> onFailure) {
+record KeyValueReader(
+        BufferedBackend backend, RecordCache cache, Clock clock, Consumer<UncheckedIOException> onFailure) {
     /** A record that is not cached, with its position in the selection. */
     private record Miss(long main, int sub, int bytes, int position) {}
 
@@ -28,6 +30,8 @@ record KeyValueReader(BufferedBackend backend, RecordCache cache, Consumer<Unche
     private static final int MAX_POINT_LOOKUPS = 4;
     // A seek costs about as much as skipping this many records.
     private static final int STEPS_BEFORE_SEEK = 8;
+    // A read that takes longer than this, plus a nanosecond for each byte, has probably missed the page cache.
+    private static final long DISK_READ_NANOS = 50_000;
     // Copying more than this takes longer than handing the read to another thread.
     private static final int MAX_CACHED_READ_BYTES = 32 << 10;
 
@@ -76,14 +80,14 @@ record KeyValueReader(BufferedBackend backend, RecordCache cache, Consumer<Unche
             target.accept(record, position);
         };
         try {
-            if (misses.size() <= MAX_POINT_LOOKUPS) return fetchEach(misses, sink);
+            if (misses.size() <= MAX_POINT_LOOKUPS) return fetchEach(misses, false, sink);
             misses.sort(STORAGE_ORDER);
             // The backend finds a large record through its pointer in memory. A small one is in the database.
             var large = misses.stream()
                     .collect(
                             Collectors.partitioningBy(miss -> miss.bytes >= BlobBackend.Sizes.DEFAULT.minValueBytes()));
             var small = large.getOrDefault(false, List.of());
-            return fetchEach(large.getOrDefault(true, List.of()), sink)
+            return fetchEach(large.getOrDefault(true, List.of()), selection.readsAround, sink)
                     && (small.isEmpty() || fetchByScan(small, sink));
         } catch (UncheckedIOException e) {
             onFailure.accept(e);
@@ -91,10 +95,14 @@ record KeyValueReader(BufferedBackend backend, RecordCache cache, Consumer<Unche
         }
     }
 
-    private boolean fetchEach(List<Miss> misses, ObjIntConsumer<byte[]> sink) {
+    /** Key order is random order in the files, so without {@code readsAround} a list may wait for the disk once for each record. */
+    private boolean fetchEach(List<Miss> misses, boolean readsAround, ObjIntConsumer<byte[]> sink) {
         for (var miss : misses) {
-            var record = backend.get(Bucket.KEY, RevisionKeys.put(miss.main, miss.sub));
+            var key = RevisionKeys.put(miss.main, miss.sub);
+            long startNanos = readsAround ? clock.nanoTime() : 0;
+            var record = backend.get(Bucket.KEY, key);
             if (record == null) return false;
+            if (readsAround && clock.nanoTime() - startNanos > DISK_READ_NANOS + record.length) backend.readAround(key);
             sink.accept(record, miss.position);
         }
         return true;

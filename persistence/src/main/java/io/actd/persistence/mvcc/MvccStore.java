@@ -126,7 +126,7 @@ public final class MvccStore {
         this.index = loaded.index();
         this.listeners = loaded.listeners;
         this.cache = new RecordCache(environment.memory().of(CACHE).limitBytes());
-        this.records = new KeyValueReader(backend, cache, this::reportIfDamaged);
+        this.records = new KeyValueReader(backend, cache, environment.clock(), this::reportIfDamaged);
         this.compactions = new CompactionQueue(backend);
         this.openReads = new OpenReads(environment.clock());
         addedRecords.set(loaded.records().records());

@@ -31,6 +31,9 @@ public final class PagedRange {
     /** What a key counts at least in {@link #nextKeys}. It bounds the time and the objects of a page. */
     private static final int MIN_KEY_BYTES = 128;
 
+    /** Reading whole files pays off for a range that has one in this many of the store's bytes. */
+    private static final int READ_AROUND_FRACTION = 8;
+
     private final ReadTxn txn;
     private final KeyRange range;
     private final ReadRevision revision;
@@ -146,17 +149,19 @@ public final class PagedRange {
         while (keys.next()) {
             if (page.addIfLive(keys.history(), revision) && (++visited == limit || page.bytes() >= maxBytes)) {
                 endPage(keys);
-                page.fillsCache = page.size() == 1 || fitsIntoCache(page.bytes() / page.size());
+                if (page.size() > 1) setReadOptions(page);
                 break;
             }
         }
         return page;
     }
 
-    /** A larger range would displace the records that other clients read, and its own before they are read again. */
-    private boolean fitsIntoCache(long meanRecordBytes) {
-        return txn.store.index.slice(range).count(Long.MAX_VALUE) * meanRecordBytes
-                <= txn.store.cache.capacityBytes() / 2;
+    /** Decides how a page is read, from an estimate of the size of the whole range. */
+    private void setReadOptions(RangeSelection page) {
+        long rangeBytes = txn.store.index.slice(range).count(Long.MAX_VALUE) * (page.bytes() / page.size());
+        // A larger range would displace the records that other clients read, and its own before they are read again.
+        page.fillsCache = rangeBytes <= txn.store.cache.capacityBytes() / 2;
+        page.readsAround = !page.fillsCache && rangeBytes >= txn.store.sizeInUseBytes() / READ_AROUND_FRACTION;
     }
 
     private KeySlice.Cursor rest() {

@@ -11,6 +11,8 @@ public final class RangeSelection {
     private long bytes;
     /** Whether the records are added to the cache when they are read. */
     boolean fillsCache = true;
+    /** Whether further reads will need many of the records that are stored near these. */
+    boolean readsAround;
 
     /** Adds the key-value that a read at this point sees. Returns false if there is none. */
     boolean addIfLive(@Nullable KeyHistory history, ReadRevision revision) {

@@ -8,25 +8,36 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.SplitBackend;
 import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.testkit.MemoryBackend;
+import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.protocol.EtcdError;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Long-running reads during compactions. */
 final class PagedRangeTest {
     private static final KeyRange ALL = KeyRange.of(ByteString.copyFromUtf8("k"), ByteString.copyFromUtf8("l"));
 
     private final AtomicLong now = new AtomicLong();
+    /** The time that passes between two readings of the clock. */
+    private long tickNanos;
+
     private final Clock clock = new Clock() {
         @Override
         public long nanoTime() {
-            return now.get();
+            return now.addAndGet(tickNanos);
         }
 
         @Override
@@ -121,6 +132,31 @@ final class PagedRangeTest {
         while (!pages.isFinished()) pages.next(16 << 10);
 
         assertNotNull(cached.cachedRead(revision).get(hot));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"k, 1000000, true", "k, 0, false", "k10, 1000000, false"})
+    void largePartOfTheStoreOnASlowDisk_isReadInLargeBlocks(String prefix, long readNanos, boolean expected) {
+        var disk = new SimulatedDisk();
+        var environment = TestEnvironment.withCache(new Environment(clock, disk, new Random(1), new Failpoints()), 0);
+        var blobs = new BufferedBackend(
+                SplitBackend.open(
+                        Path.of("store"), path -> new MemoryBackend(), environment, BlobBackend.Sizes.DEFAULT),
+                new Failpoints());
+        var large = MvccStore.load(blobs, environment, (key, lease) -> {});
+        var txn = large.write();
+        for (int i = 1_000; i < 2_000; i++)
+            txn.put(ByteString.copyFromUtf8("k" + i), ByteString.copyFrom(new byte[1_000]), 0);
+        long revision = txn.commit();
+        Objects.requireNonNull(blobs.beginFlush()).run();
+        while (blobs.loadPointers()) {}
+        tickNanos = readNanos;
+
+        large.optimisticRead(revision)
+                .range(KeyRange.ofPrefix(ByteString.copyFromUtf8(prefix)), ReadRevision.of(revision), false)
+                .next(16 << 10);
+
+        assertEquals(expected, disk.readsAround() > 0);
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +86,7 @@ public final class SimulatedDisk implements Disk {
 
     private static final int TRIES = 8;
 
+    private final AtomicInteger readsAround = new AtomicInteger();
     private final Time time;
     private final SimulatedDirectory root;
     private Fault fault = (operation, path) -> {};
@@ -310,6 +312,11 @@ public final class SimulatedDisk implements Disk {
         throw new IOException(FULL);
     }
 
+    /** Returns the number of calls of {@link DiskFile#readAround}. */
+    public int readsAround() {
+        return readsAround.get();
+    }
+
     private final class Handle implements DiskFile {
         private final Path path;
         private final SimulatedFile node;
@@ -321,6 +328,11 @@ public final class SimulatedDisk implements Disk {
             this.path = path;
             this.node = node;
             this.writable = writable;
+        }
+
+        @Override
+        public void readAround(long position) {
+            readsAround.incrementAndGet();
         }
 
         @Override
