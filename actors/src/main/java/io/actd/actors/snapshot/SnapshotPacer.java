@@ -7,13 +7,13 @@ import java.time.Duration;
  * time from appending an entry until it is applied. That includes the WAL sync, the round trip to the followers, and any
  * wait for a processor.
  *
- * <p>A commit is slow if it takes 20 ms more than twice the usual time. Each slow commit at least doubles the interval
+ * <p>A commit is slow if it takes 50 ms more than twice the usual time. Each slow commit at least doubles the interval
  * between two chunks, and the interval halves every 250 ms. A transfer thus runs at full speed unless slow commits keep
  * occurring. It never falls below a minimum rate, so that it always finishes. Thread-safe.
  */
 final class SnapshotPacer {
     private static final long MIN_BYTES_PER_SECOND = 24 << 20;
-    private static final long TOLERANCE_NANOS = Duration.ofMillis(20).toNanos();
+    private static final long TOLERANCE_NANOS = Duration.ofMillis(50).toNanos();
     private static final double HALF_LIFE_NANOS = 250e6;
 
     /** The interval from which the first slow commit starts, as a fraction of the longest. */

@@ -29,8 +29,8 @@ class SnapshotPacerTest {
     @Test
     void slowCommits_reduceTheRateToItsMinimumUntilTheyEnd() {
         intervalMillisAfter(100, 2, false);
-        assertTrue(intervalMillisAfter(1, 50, true) < 100);
-        assertEquals(1000, intervalMillisAfter(3, 100, true));
+        assertTrue(intervalMillisAfter(1, 100, true) < 100);
+        assertEquals(1000, intervalMillisAfter(3, 250, true));
         assertEquals(0, intervalMillisAfter(2000, 2, true));
     }
 

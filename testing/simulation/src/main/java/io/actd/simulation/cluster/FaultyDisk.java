@@ -32,6 +32,7 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     private boolean ignoresSync;
     private SimulatedDisk.@Nullable Bit flippedBit;
     private int corruptByte;
+    private int interruptedTransfers;
     private int operations;
     private int lastOperation = -1;
     private Runnable atLastOperation = () -> {};
@@ -229,15 +230,16 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     }
 
     /**
-     * In two of three cases, flips a bit in the newest store of a member that has crashed while it received a snapshot into
-     * that store. The disk does not count as corrupt, because the member must recover by itself.
+     * Flips a bit in the newest store of a member that has crashed while it received a snapshot into that store. The disk
+     * does not count as corrupt, because the member must recover by itself. Successive calls damage a blob file, nothing,
+     * any file, and nothing again. Only the damage in a blob file is found after the transfer has resumed.
      */
     void maybeDamageNewestStore(Path stores) {
-        if (random.nextInt(3) == 0) return;
+        int turn = interruptedTransfers++ % 4;
+        if (turn % 2 == 1) return;
         try {
             var newest = stores.resolve(disk.copy().list(stores).getLast()); // the copy has no faults
-            // Damage in a blob file is found only during the resumed transfer, and all other damage before it.
-            var damaged = random.nextInt(4) == 0 ? newest : newest.resolve(BlobBackend.BLOBS);
+            var damaged = turn == 0 ? newest.resolve(BlobBackend.BLOBS) : newest;
             var bit = disk.randomBit(random, path -> path.startsWith(damaged));
             if (bit != null) flip(bit);
         } catch (IOException e) {
