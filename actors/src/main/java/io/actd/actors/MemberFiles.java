@@ -16,6 +16,7 @@ import io.actd.statemachine.range.ResponseHeaders;
 import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
@@ -56,6 +57,9 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
             var store = stores.openFor(wal.recovered());
             backend = store.backend();
             var state = load(config, dependencies, backend, headers);
+            if (state.isCorrupt()
+                    && state.membership().voters().equals(Set.of(wal.metadata().memberId())))
+                throw new LogRollbackException("the store in " + snapDir + " is corrupt, and there is no other voter");
             boolean forced = restart && config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER;
             boolean storeIsAhead = state.appliedIndex() > wal.recovered().lastIndex()
                     && state.members().find(wal.metadata().memberId()) != null;

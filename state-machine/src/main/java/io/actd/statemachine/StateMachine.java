@@ -288,9 +288,9 @@ public final class StateMachine implements AutoCloseable {
                     state.store.compactedRevision() != compacted,
                     name);
         } catch (UncheckedIOException e) {
-            // The member stops, and would stop at this entry again. With the mark, it asks the leader for a snapshot
-            // instead.
-            if (state.store.reportIfDamaged(e) && members.voters().size() > 1) state.markCorrupt();
+            // The member stops, and would stop at this entry again. With the mark, its next start has the store
+            // replaced.
+            if (MvccStore.isDamage(e)) state.markCorrupt();
             throw e;
         } catch (RequestException e) {
             return new ApplyResult(
@@ -462,6 +462,10 @@ public final class StateMachine implements AutoCloseable {
     @Override
     public void close() {
         var state = current;
+        if (applyingSinceNanos.get() != 0) { // an entry has failed halfway, and none of its changes may become durable
+            state.backend.discard();
+            return;
+        }
         state.prepareFlush();
         state.backend.close();
     }

@@ -5,6 +5,7 @@ import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.ProgressReporter;
+import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.PhysicalCompaction;
 import io.actd.protocol.api.AlarmType;
 import io.actd.raft.SnapshotMetadata;
@@ -180,20 +181,8 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     }
 
     private void onSaveCheckpoint() {
-        if (runUnlessDamaged(state.store().checkpoint()::step)) scheduleCheckpoint();
-    }
-
-    /** Returns false if the step has met damaged data. That is reported, so that a snapshot replaces the store. */
-    private boolean runUnlessDamaged(Runnable step) {
-        try {
-            step.run();
-            return true;
-        } catch (UncheckedIOException e) {
-            if (state.store().reportIfDamaged(e)) return false;
-            throw e;
-        } catch (BackendClosedException e) {
-            return false; // the key index was freed, because a snapshot is being loaded
-        }
+        state.store().checkpoint().step();
+        scheduleCheckpoint();
     }
 
     private ActorRef<Scrubber.Command> spawnScrubber() {
@@ -266,7 +255,14 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         long startNanos = clock.nanoTime();
         long removedBefore = current.removedRecords();
         long passedBefore = current.passedRecords();
-        if (!runUnlessDamaged(() -> current.step(pacing.batchRecords()))) return;
+        try {
+            current.step(pacing.batchRecords());
+        } catch (UncheckedIOException e) {
+            // The compaction has reported damage, so that a snapshot replaces the store.
+            if (!MvccStore.isDamage(e)) throw e;
+            timers.startSingleTimer(RemoveBatch.INSTANCE, Duration.ofMinutes(1));
+            return;
+        }
         if (progress != null) progress.add(current.passedRecords() - passedBefore);
         metrics.compactedBatch(current.removedRecords() - removedBefore, clock.nanoTime() - startNanos);
         if (!current.isFinished()) {

@@ -67,6 +67,8 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         READ_FAILURE
     }
 
+    private record Damage(String reason) implements Command {}
+
     private record SnapshotOpened(SnapshotReceiver.OpenResponse response) implements Command {}
 
     /** The member's interfaces and actors that the checker uses, and its settings. */
@@ -150,6 +152,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
             case Tick.POLL -> poll();
             case Tick.HASH_STEP -> onHashStep();
             case Tick.READ_FAILURE -> onReadFailure();
+            case Damage(String reason) -> onDamage(reason);
         }
         return this;
     }
@@ -245,13 +248,15 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     }
 
     private void onReadFailure() {
-        // The only voter reacts with an alarm, which would be lost before it has elected itself.
-        if (!member.status().hasLeader() && member.state().membership().voters().size() == 1) {
-            timers.startSingleTimer(Tick.READ_FAILURE, POLL_INTERVAL);
-            return;
-        }
         var reason = member.state().takeReadFailure();
-        if (reason != null) onCorrupt(reason);
+        if (reason != null) onDamage(reason);
+    }
+
+    private void onDamage(String reason) {
+        // The only voter reacts with an alarm, which would be lost before it has elected itself.
+        if (repairer.isOnlyVoter() && !member.status().hasLeader())
+            timers.startSingleTimer(Damage.class, new Damage(reason), POLL_INTERVAL);
+        else onCorrupt(reason);
     }
 
     private void onCorrupt(String reason) {

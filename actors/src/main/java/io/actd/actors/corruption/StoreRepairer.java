@@ -10,6 +10,7 @@ import io.actd.protocol.api.AlarmRequest.AlarmAction;
 import io.actd.protocol.api.AlarmType;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
@@ -45,10 +46,14 @@ final class StoreRepairer {
         return running;
     }
 
+    boolean isOnlyVoter() {
+        return member.state().membership().voters().equals(Set.of(member.memberId()));
+    }
+
     /** Marks the store as corrupt, or raises the alarm if no other voter could send a snapshot. */
     void start(String reason) {
         var state = member.state();
-        if (state.membership().voters().size() <= 1 && !member.isReplica()) {
+        if (isOnlyVoter()) {
             LOG.error("local store is corrupt: {}; no other voter has a copy, so restore it from a backup", reason);
             raiseAlarm(member.memberId());
         } else if (!state.isCorrupt()) {

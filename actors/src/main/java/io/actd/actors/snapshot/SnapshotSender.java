@@ -173,6 +173,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
                 send(readChunk());
             } catch (UncheckedIOException e) {
                 getContext().getLog().error("failed to read snapshot from store", e);
+                source.state().store().reportIfDamaged(e);
                 return fail("store is unreadable");
             }
         }

@@ -27,7 +27,7 @@ public final class BlobBackend implements Backend {
     /** The directory of the blob files, inside that of the store. */
     public static final String BLOBS = "blobs";
 
-    private static final int POINTERS_PER_LOAD = 4096;
+    private static final int LOAD_STEP_BYTES = 128 << 10;
 
     private final Backend database;
     private final PointerTable pointers = new PointerTable();
@@ -111,7 +111,7 @@ public final class BlobBackend implements Backend {
     public boolean loadPointers() {
         if (pointers.isComplete()) return false;
         synchronized (this) {
-            pointers.load(database, POINTERS_PER_LOAD);
+            pointers.load(database, LOAD_STEP_BYTES);
         }
         return !pointers.isComplete();
     }

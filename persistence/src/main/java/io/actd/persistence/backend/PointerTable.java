@@ -62,18 +62,23 @@ final class PointerTable {
         return block == null ? null : block.getValue();
     }
 
-    /** Loads up to this many further records. */
-    void load(Backend database, int maxRecords) {
+    /** Loads further records, up to the one that reaches {@code maxBytes}. A failure changes nothing. */
+    void load(Backend database, int maxBytes) {
         var from = unloaded;
         if (from == null) return;
-        var editor = new Editor();
+        var loaded = new WriteBatch();
         try (var records = database.scan(Bucket.KEY, from, null)) {
             boolean more = records.next();
-            for (int count = 0; more && count < maxRecords; count++, more = records.next())
-                editor.set(records.key(), records.value());
-            editor.commit();
-            unloaded = more ? records.key() : null;
+            for (long bytes = 0; more && bytes < maxBytes; more = records.next()) {
+                loaded.put(Bucket.KEY, records.key(), records.value());
+                bytes += (long) records.key().length + records.value().length;
+            }
+            from = more ? records.key() : null;
         }
+        var editor = new Editor();
+        for (var record : loaded.mutations()) editor.set(record.key(), record.value());
+        editor.commit();
+        unloaded = from;
     }
 
     /** Follows a write to the database. */

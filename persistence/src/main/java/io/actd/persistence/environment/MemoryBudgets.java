@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Divides the heap of one member into {@link Budget budgets}, so that no client or peer can exhaust it.
  *
  * <p>All budgets together leave a tenth of the heap for data that nobody counts. To keep that headroom, the budgets for
- * transient data shrink as {@link Budget#STATE} grows, down to 55 % when it is full. Thread-safe.
+ * transient data shrink as {@link Budget#STATE} grows, down to a quarter when it is full. Thread-safe.
  */
 public final class MemoryBudgets {
     /** The number of members that share the heap of this process. */
@@ -33,8 +33,8 @@ public final class MemoryBudgets {
      * {@link #REPLIES}.
      */
     public enum Budget {
-        /** The key index, and leases with their keys. */
-        STATE(30, Integer.MAX_VALUE),
+        /** The key index, the pointers to the values, and leases with their keys. */
+        STATE(50, Integer.MAX_VALUE),
         /** Users, roles, permissions and alarms. An operator can still change them when keys have filled {@link #STATE}. */
         AUTH(3, 128),
         /** Commands on their way through the Raft log into the store. Each stage has a {@link Part}. */

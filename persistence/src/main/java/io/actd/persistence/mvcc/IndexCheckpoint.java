@@ -10,6 +10,7 @@ import io.actd.persistence.mvcc.CheckpointFile.Segment;
 import io.actd.persistence.mvcc.CheckpointFile.Trailer;
 import io.actd.persistence.mvcc.KeyChange.RunWriter;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,9 +45,12 @@ public final class IndexCheckpoint {
     /** Replaying a record takes about as long as reading this many more bytes. */
     private static final int RECORD_COST_BYTES = 256;
 
-    // A step visits or writes this many keys, or fills this many chunks. Either takes a few milliseconds.
+    // A step visits or writes this many keys, fills this many chunks, or reads this many bytes of records. Each takes a
+    // few milliseconds.
     private static final int STEP_KEYS = 200_000;
     private static final int STEP_CHUNKS = 128;
+    private static final int STEP_READ_BYTES = 1 << 20;
+    private static final int PAGE_BYTES = 4096;
 
     private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -146,7 +150,8 @@ public final class IndexCheckpoint {
         try {
             if (save.step()) saving = save;
             else earliestNanos = clock.nanoTime() + MIN_PAUSE_NANOS;
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
+            if (e instanceof UncheckedIOException readFailure) store.reportIfDamaged(readFailure);
             LOG.warn("failed to save a checkpoint of the key index in {}: {}", target.directory(), e.toString());
             segments = List.of();
             earliestNanos = clock.nanoTime() + RETRY_NANOS;
@@ -186,6 +191,7 @@ public final class IndexCheckpoint {
 
         private long offset = start;
         private long changes;
+        private long readBytes;
 
         Save(CheckpointTarget target, long revision) {
             this.target = target;
@@ -227,7 +233,8 @@ public final class IndexCheckpoint {
 
         /** Returns false if no change is left. */
         private boolean encodeSome() {
-            for (int work = 0; work < STEP_KEYS && chunks.size() < STEP_CHUNKS; work++) {
+            readBytes = 0;
+            for (int work = 0; work < STEP_KEYS && chunks.size() < STEP_CHUNKS && readBytes < STEP_READ_BYTES; work++) {
                 if (pending.hasNext()) {
                     run.write(pending.next());
                     changes++;
@@ -272,6 +279,7 @@ public final class IndexCheckpoint {
             // The key has changed since the checkpoint's revision, so only the record still has its version and its
             // lease.
             var recordKey = RevisionKeys.put(main, sub);
+            readBytes += Math.max(history.recordBytes(at), PAGE_BYTES);
             return KeyChange.of(recordKey, Objects.requireNonNull(store.backend.get(Bucket.KEY, recordKey)));
         }
     }
