@@ -292,7 +292,10 @@ public final class Simulation {
         var coverage = CoverageCounters.of(history, recorder.leases());
         coverage.putAll(recorder.coverage());
         invariants.addTo(coverage);
-        for (var host : hosts) host.coverage().forEach((event, count) -> coverage.merge(event, count, Long::sum));
+        for (var host : hosts) {
+            coverage.merge(CoverageEvent.STARTED_FROM_CHECKPOINT, host.startsFromCheckpoint(), Long::sum);
+            coverage.merge(CoverageEvent.DAMAGE_FOUND_AFTER_START, host.damageFoundAfterStart(), Long::sum);
+        }
         if (managed != null) coverage.putAll(managed.checker.coverage());
         return coverage;
     }

@@ -18,15 +18,12 @@ import io.actd.protocol.extension.MembershipSettings;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.raft.LogRollbackException;
-import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +80,6 @@ public final class Host {
     private final Listener listener;
     private final Peers peers;
     private final FaultyDisk disk;
-    private final Map<CoverageEvent, Long> coverage = new EnumMap<>(CoverageEvent.class);
     private final HostClock clock = new HostClock();
     private final ClientPort clientPort = new ClientPort();
     private FlagTable flagTable = FLAG_TABLE;
@@ -110,6 +106,8 @@ public final class Host {
     private long failuresAtStart;
     private long ioErrorsAtStart;
     private long diskErrorExits;
+    long startsFromCheckpoint;
+    long damageFoundAfterStart;
 
     /**
      * Creates a stopped host with an empty disk, named after its member.
@@ -237,13 +235,14 @@ public final class Host {
         return crashes;
     }
 
-    /** How often the processes of this host have met the situations that only they can observe. */
-    public Map<CoverageEvent, Long> coverage() {
-        return coverage;
+    /** Returns how often a member on this host has loaded its key index from a checkpoint. */
+    public long startsFromCheckpoint() {
+        return startsFromCheckpoint;
     }
 
-    void count(CoverageEvent event) {
-        coverage.merge(event, 1L, Long::sum);
+    /** Returns how often such a member has found a damaged value after its start. */
+    public long damageFoundAfterStart() {
+        return damageFoundAfterStart;
     }
 
     void trace(String event) {

@@ -23,7 +23,6 @@ import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
-import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.SimulatedSystem;
 import io.actd.simulation.scheduler.VirtualProcess;
@@ -300,10 +299,10 @@ final class MemberInstance {
     private void onOpened(MemberApi api) {
         opened.complete(api);
         var store = api.state().store();
-        if (store.isLoadedFromCheckpoint()) host.count(CoverageEvent.STARTED_FROM_CHECKPOINT);
+        if (store.isLoadedFromCheckpoint()) host.startsFromCheckpoint++;
         if (store.isLoadedFromCheckpoint() && host.disk().isCorrupt()) {
             process.after(SCRUB_NANOS, "scrubbed?", () -> {
-                if (api.state().isCorrupt()) host.count(CoverageEvent.DAMAGE_FOUND_AFTER_START);
+                if (api.state().isCorrupt()) host.damageFoundAfterStart++;
             });
         }
         host.disk().onFilesOpened();
