@@ -4,6 +4,7 @@ import static io.actd.grpc.TestServer.errorOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.api.WatchProgressRequest;
@@ -52,6 +53,19 @@ class CorruptMemberTest {
             assertEquals(503, health.statusCode());
             assertEquals("{\"health\":\"false\",\"reason\":\"ALARM CORRUPT\"}\n", health.body());
             assertEquals(503, get(server, "/readyz/data_corruption").statusCode());
+        }
+    }
+
+    /** A failed liveness probe would restart the member each time that it loads a large snapshot. */
+    @Test
+    void keyIndexFreedForASnapshot_memberIsAliveButNotReady(@TempDir Path dir) throws Exception {
+        try (var server = TestServer.start(dir)) {
+            var calls = new TestCalls(server);
+            calls.put("k", "v");
+            server.member().state().store().releaseIndex();
+            assertEquals("UNAVAILABLE " + EtcdError.INSTALLING_SNAPSHOT.text(), errorOf(() -> calls.get("k")));
+            assertEquals(200, get(server, "/livez").statusCode());
+            assertEquals(503, get(server, "/readyz").statusCode());
         }
     }
 }
