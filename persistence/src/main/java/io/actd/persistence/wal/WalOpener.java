@@ -32,7 +32,7 @@ final class WalOpener {
 
     private final Disk disk;
     private final Path directory;
-    private final WalReplay replay = new WalReplay();
+    private WalReplay replay = new WalReplay();
     private final Crc32c crc = new Crc32c();
 
     WalOpener(Disk disk, Path directory) {
@@ -84,7 +84,7 @@ final class WalOpener {
         boolean opened = false;
         try {
             openAll(segments, true);
-            var scanResult = scan(segments, options);
+            var scanResult = scanNeeded(segments, options);
             var recovery = replay.finish(scanResult.endBytes());
             var tail = scanResult.segment();
             while (!segments.getLast().equals(tail)) setAside(segments.removeLast());
@@ -111,6 +111,41 @@ final class WalOpener {
     }
 
     /**
+     * Like {@link #scan(List, WalOptions)}, but first tries to do with the last one or two segments. The earlier ones are usually kept only
+     * for peers, and are verified when a peer needs them.
+     */
+    private ScanResult scanNeeded(List<Segment> segments, WalOptions options) throws IOException {
+        for (int from = segments.size() - 1; from >= Math.max(1, segments.size() - 2); from--) {
+            if (!areFinishedAndConsecutive(segments.subList(0, from + 1), options)) break;
+            try {
+                var result = scan(segments.subList(from, segments.size()), options);
+                // Under this condition, the WAL may delete the earlier segments at any time.
+                if (segments.get(from).name().firstIndex()
+                        < replay.finish(result.endBytes()).snapshot().index()) return result;
+            } catch (CorruptWalException e) {
+                // The snapshot record is in an earlier segment, or else the scan of all segments finds the error again.
+            }
+            replay = new WalReplay();
+            crc.startFrom(0);
+        }
+        return scan(segments, options);
+    }
+
+    /** Returns whether the names and sizes show that each segment but the last was completed and continued by the next. */
+    private static boolean areFinishedAndConsecutive(List<Segment> segments, WalOptions options) throws IOException {
+        for (int i = 0; i < segments.size() - 1; i++) {
+            if (hasPreallocatedSize(segments.get(i), options)) return false;
+            if (segments.get(i + 1).name().sequence() != segments.get(i).name().sequence() + 1) return false;
+        }
+        return true;
+    }
+
+    private static boolean hasPreallocatedSize(Segment segment, WalOptions options) throws IOException {
+        long size = segment.file().size();
+        return size == options.firstSegmentBytes() || size == options.segmentBytes();
+    }
+
+    /**
      * Reads up to the last segment, or up to the last one of a copy that was restored over the directory. Such a copy
      * leaves later segments beside its own, which do not continue it.
      */
@@ -133,9 +168,8 @@ final class WalOpener {
      * a segment, because it is durably truncated to its last record first (spec FM-25).
      */
     private static boolean isUnfinished(ScanResult result, WalOptions options) throws IOException {
-        long size = result.segment().file().size();
-        return (size == options.firstSegmentBytes() || size == options.segmentBytes())
-                && result.endBytes() < size
+        return hasPreallocatedSize(result.segment(), options)
+                && result.endBytes() < result.segment().file().size()
                 && result.zeroFilled();
     }
 

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.Membership;
@@ -20,10 +21,13 @@ import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A torn tail is truncated, and all other corruption is reported with its location (scenarios D12, D15). */
 class WalCorruptionTest {
@@ -144,6 +148,24 @@ class WalCorruptionTest {
                 first,
                 assertThrows(CorruptWalException.class, () -> fixture.open(SMALL))
                         .path());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"58, 1", "40, 2", "20, 4"})
+    void segmentsBeforeTheLastSnapshot_areNotReadAtAStart(long snapshotIndex, int readSegments) throws IOException {
+        try (var wal = fixture.create(SMALL)) {
+            for (int i = 1; i <= 59; i++) wal.append(batch(new HardState(1, 7, i - 1), entry(1, i, 500)));
+            wal.append(WalFixture.snapshot(snapshotIndex, 1));
+        }
+        var read = new HashSet<Path>();
+        fixture.disk.onEveryOperation((operation, path) -> {
+            if (operation == SimulatedDisk.Operation.READ) read.add(path);
+        });
+        var recovered = fixture.reopened(SMALL);
+        assertEquals(snapshotIndex, recovered.snapshot().index());
+        assertEquals(59 - snapshotIndex, recovered.entries().size());
+        assertEquals(4, fixture.wals().size());
+        assertEquals(readSegments, read.size());
     }
 
     @Test
