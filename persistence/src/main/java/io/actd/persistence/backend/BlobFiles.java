@@ -30,6 +30,12 @@ final class BlobFiles implements AutoCloseable {
     /** Syncing more at once would stall the disk for the WAL. */
     private static final int MAX_UNSYNCED_BYTES = 4 << 20;
 
+    // After this many values that each begin shortly after the one before, a reader reads ahead.
+    private static final int MIN_SEQUENTIAL_READS = 16;
+    private static final int MAX_READ_AHEAD_STEP_BYTES = 32 << 10;
+    private static final int READ_AHEAD_BYTES = 128 << 10;
+    private static final byte[] NO_BYTES = {};
+
     private final Disk disk;
     private final Path directory;
     private final Map<Long, Disk.DiskFile> open = new ConcurrentHashMap<>();
@@ -142,9 +148,16 @@ final class BlobFiles implements AutoCloseable {
         }
     }
 
+    /** Reads values. One thread at a time. */
     final class Reader implements AutoCloseable {
         private final long startEpoch;
         private boolean released;
+        private @Nullable BlobPointer previous;
+        private long sequentialReads;
+        // The bytes of the previous value's file that were read ahead.
+        private byte[] ahead = NO_BYTES;
+        private int aheadOffset;
+        private int aheadBytes;
 
         private Reader(long startEpoch) {
             this.startEpoch = startEpoch;
@@ -162,19 +175,48 @@ final class BlobFiles implements AutoCloseable {
             if (file == null) throw SplitBackend.corruption(path(pointer.file()), "the file is missing");
             var value = new byte[pointer.length()];
             try {
-                for (int done = 0; done < value.length; ) {
-                    int read = file.read(
-                            ByteBuffer.wrap(value, done, Math.min(IO_BYTES, value.length - done)),
-                            (long) pointer.offset() + done);
-                    if (read < 0) throw SplitBackend.corruption(path(pointer.file()), "the file is truncated");
-                    done += read;
-                }
+                if (!copyFromReadAhead(file, pointer, value) && readUpTo(file, pointer.offset(), value) < value.length)
+                    throw SplitBackend.corruption(path(pointer.file()), "the file is truncated");
             } catch (IOException e) {
                 throw failure(e);
             }
             if (Checksum.of(value) == pointer.crc()) return value;
             throw SplitBackend.corruption(
                     path(pointer.file()), "the value at byte " + pointer.offset() + " has a wrong checksum");
+        }
+
+        /** A scan of small values reads many of them with one system call. Returns false if this value has to be read by itself. */
+        private boolean copyFromReadAhead(Disk.DiskFile file, BlobPointer pointer, byte[] value) throws IOException {
+            var before = previous;
+            previous = pointer;
+            boolean follows = before != null
+                    && before.file() == pointer.file()
+                    && pointer.offset() > before.offset()
+                    && pointer.offset() - before.offset() <= MAX_READ_AHEAD_STEP_BYTES;
+            sequentialReads = follows ? sequentialReads + 1 : 0;
+            if (!follows) aheadBytes = 0;
+            if (sequentialReads < MIN_SEQUENTIAL_READS || value.length > MAX_READ_AHEAD_STEP_BYTES) return false;
+            if (aheadBytes == 0 || pointer.offset() - aheadOffset + value.length > aheadBytes) {
+                if (ahead.length == 0) ahead = new byte[READ_AHEAD_BYTES];
+                aheadOffset = pointer.offset();
+                aheadBytes = 0; // in case the read fails
+                aheadBytes = readUpTo(file, aheadOffset, ahead);
+                if (aheadBytes < value.length) return false;
+            }
+            System.arraycopy(ahead, pointer.offset() - aheadOffset, value, 0, value.length);
+            return true;
+        }
+
+        /** Fills the array, unless the file ends first. Returns the number of bytes read. */
+        private static int readUpTo(Disk.DiskFile file, long offset, byte[] into) throws IOException {
+            int done = 0;
+            while (done < into.length) {
+                int read =
+                        file.read(ByteBuffer.wrap(into, done, Math.min(IO_BYTES, into.length - done)), offset + done);
+                if (read < 0) break;
+                done += read;
+            }
+            return done;
         }
 
         /** See {@link Disk.DiskFile#readAround}. */

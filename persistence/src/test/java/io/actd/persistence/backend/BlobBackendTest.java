@@ -150,6 +150,17 @@ final class BlobBackendTest {
     }
 
     @Test
+    void scanOfSmallValues_readsManyAtOnce() {
+        backend = new BlobBackend(database, environment(), STORE, new BlobBackend.Sizes(50, 200_000, 0));
+        append(3000);
+        delete(30);
+        var reads = new AtomicInteger();
+        disk.onEveryOperation((operation, path) -> reads.incrementAndGet());
+        assertEquals(model, read(backend.scan(Bucket.KEY, new byte[0], null)));
+        assertTrue(reads.get() < model.size() / 10, reads + " reads");
+    }
+
+    @Test
     void openView_keepsItsFilesUntilItsLastCursorIsClosed() {
         append(100);
         var before = Map.copyOf(model);
