@@ -230,7 +230,8 @@ final class Follower implements Role {
         if (snapshot.index() > state.commitIndex() && !state.log().matches(snapshot.id())) {
             // The snapshot is acknowledged once it is installed. Until then, a repeated request gets the old position
             // as its response, which tells the leader to keep waiting.
-            if (!state.install(snapshot, request.from())) acknowledgeDurable(request.from(), state.commitIndex());
+            if (!state.install(snapshot, request.from()) && !state.wasAbandoned(snapshot))
+                acknowledgeDurable(request.from(), state.commitIndex());
             return;
         }
         // The log already covers the snapshot, which therefore only advances the commit index.

@@ -247,7 +247,7 @@ final class Progress {
 
     /**
      * The peer still needs the entries after this index; {@link Long#MAX_VALUE} if it is inactive. A peer that is catching up
-     * after a snapshot may be inactive for a while, because it would otherwise need a second one.
+     * after a snapshot may be inactive, because it would otherwise need a second one.
      */
     long retainAfterIndex() {
         if (mode == Mode.SNAPSHOT) {

@@ -45,6 +45,8 @@ final class RaftState {
     /** The snapshot that is being installed. No entries are emitted for applying meanwhile. */
     private @Nullable SnapshotMetadata installing;
 
+    private @Nullable SnapshotMetadata abandoned;
+
     private HardState lastRequestedHardState;
     private Effect.RoleChanged lastRole;
 
@@ -269,7 +271,13 @@ final class RaftState {
         return true;
     }
 
+    /** Returns whether an earlier attempt to install this snapshot has failed. Another one probably will, until it is sent again. */
+    boolean wasAbandoned(SnapshotMetadata snapshot) {
+        return snapshot.equals(abandoned);
+    }
+
     void onSnapshotAbandoned() {
+        abandoned = installing;
         installing = null;
     }
 

@@ -220,6 +220,14 @@ class SnapshotAndReadTest {
         assertEquals(List.of(1L, 2L), node.committed());
     }
 
+    @Test
+    void snapshotLostInARestart_repeatedRequestsDoNotKeepTheLeaderWaiting() {
+        var node = SingleNodeFixture.inTerm(3, 1, 1);
+        node.receive(install(node, SNAPSHOT)).on(new Event.SnapshotAbandoned(SNAPSHOT));
+        node.receive(install(node, SNAPSHOT)).receive(install(node, SNAPSHOT));
+        assertEquals(List.of(), node.sent(AppendEntriesResponse.class));
+    }
+
     // ---- reads
 
     // Thesis §6.4: the leader records its commit index, confirms its leadership with a majority, then serves the read.

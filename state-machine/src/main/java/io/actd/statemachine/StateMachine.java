@@ -462,7 +462,8 @@ public final class StateMachine implements AutoCloseable {
     @Override
     public void close() {
         var state = current;
-        if (applyingSinceNanos.get() != 0) { // an entry has failed halfway, and none of its changes may become durable
+        // The changes of an entry that has failed halfway must not become durable, and a flush may need the index.
+        if (applyingSinceNanos.get() != 0 || awaitsInstall()) {
             state.backend.discard();
             return;
         }

@@ -100,6 +100,8 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private String currentName;
     private boolean awaitingFlush;
     private boolean defragmenting;
+    /** A flush that could not be written, because the index of its store was freed. */
+    private @Nullable Flush unanswered;
     /** The least that the store has taken beyond its key-values, since that last caused a defragmentation. */
     private long lowestOverheadBytes;
 
@@ -145,6 +147,16 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
 
     @Override
     public Behavior<Command> onMessage(Command command) {
+        try {
+            handle(command);
+        } catch (BackendClosedException e) {
+            // The key index was freed for a snapshot that is being loaded. All work continues on that store, once it is
+            // installed.
+        }
+        return this;
+    }
+
+    private void handle(Command command) {
         switch (command) {
             case Flush flush -> onFlush(flush);
             case CompactionAccepted accepted -> awaitingFlush = true;
@@ -158,12 +170,13 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
             case RemoveBatch next -> onRemoveBatch();
             case SaveCheckpoint next -> onSaveCheckpoint();
         }
-        return this;
     }
 
     private void onFlush(Flush flush) {
         long startNanos = clock.nanoTime();
+        unanswered = flush;
         flush.batch().run();
+        unanswered = null;
         metrics.backendCommit(clock.nanoTime() - startNanos);
         flush.replyTo().tell(new Flushed(flush.snapshot()));
         awaitingFlush = false;
@@ -189,12 +202,15 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         return getContext().spawnAnonymous(Scrubber.create(state.store(), clock), dispatcher());
     }
 
+    private SnapshotMetadata flushedSnapshot() {
+        try (var view = state.maintenance().flushedView()) {
+            return ConsistentIndex.read(view);
+        }
+    }
+
     private void releaseFlushed() {
         if (waitingForFlush.isEmpty()) return;
-        long flushed;
-        try (var view = state.maintenance().flushedView()) {
-            flushed = ConsistentIndex.read(view).index();
-        }
+        long flushed = flushedSnapshot().index();
         waitingForFlush.removeIf(after -> {
             if (after.index() > flushed) return false;
             after.callback().run();
@@ -214,6 +230,8 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         getContext().getExecutionContext().execute(() -> remove(replaced.previous(), name, log));
         currentName = replaced.name();
         awaitingFlush = false;
+        if (unanswered != null) unanswered.replyTo().tell(new Flushed(flushedSnapshot()));
+        unanswered = null;
         getContext().stop(scrubber);
         scrubber = spawnScrubber();
         scheduleCheckpoint();

@@ -26,6 +26,7 @@ import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.PutRequest;
@@ -127,9 +128,11 @@ class SnapshotInstallTest {
         var put = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(ByteString.copyFromUtf8("v" + log.size()));
-        var command =
-                CommandPayload.of(InternalRaftRequest.newBuilder().setPut(put).build());
-        log.add(new Entry(1, log.size() + 1, Entry.Type.NORMAL, command));
+        append(InternalRaftRequest.newBuilder().setPut(put));
+    }
+
+    private void append(InternalRaftRequest.Builder command) {
+        log.add(new Entry(1, log.size() + 1, Entry.Type.NORMAL, CommandPayload.of(command.build())));
         leader.apply(log.getLast());
     }
 
@@ -238,6 +241,42 @@ class SnapshotInstallTest {
         applier.tell(new Applier.Install(snapshot));
         awaitApplied(100);
         assertEquals(hashKv(leader), hashKv(state));
+    }
+
+    @Test
+    void indexFreedWhileAFlushNeedsIt_flushesContinueOnTheInstalledStore() {
+        for (int i = 0; i < 20_000; i++) write("k" + i);
+        applyTo(20_000);
+        awaitDurable(20_000);
+        var flushing = new CompletableFuture<Boolean>();
+        var freed = new CompletableFuture<Boolean>();
+        environment.failpoints().arm("backend-before-flush", name -> {
+            if (flushing.complete(true)) freed.join();
+        });
+        append(InternalRaftRequest.newBuilder()
+                .setDeleteRange(DeleteRangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("k"))
+                        .setRangeEnd(ByteString.copyFromUtf8("l"))));
+        applyTo(20_001);
+        flushing.join();
+
+        write(1);
+        var snapshot = received();
+        freed.complete(true);
+        applier.tell(new Applier.Install(snapshot));
+        awaitApplied(20_002);
+        write(1);
+        applyTo(20_003);
+        awaitDurable(20_003);
+    }
+
+    private void awaitDurable(long index) {
+        owner.fishForMessage(
+                Duration.ofSeconds(60),
+                report -> report instanceof Applier.StoreDurable durable
+                                && durable.snapshot().index() == index
+                        ? FishingOutcomes.complete()
+                        : FishingOutcomes.continueAndIgnore());
     }
 
     @Test

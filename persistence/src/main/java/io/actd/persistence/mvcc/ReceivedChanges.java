@@ -1,6 +1,9 @@
 package io.actd.persistence.mvcc;
 
+import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Backend.CheckpointTarget;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.mvcc.CheckpointFile.Trailer;
 import io.actd.persistence.mvcc.KeyChange.RunReader;
@@ -62,11 +65,12 @@ public final class ReceivedChanges implements AutoCloseable {
         }
     }
 
-    /** Completes and closes the file after the last record. */
-    public void finish() {
+    /** Completes and closes the file after the store has all records. */
+    public void finish(Backend store) {
+        long compacted = StoreLoader.decodeRevision(store.get(Bucket.META, CompactionQueue.FINISHED));
         run.flush();
         try (this) {
-            if (file != null) file.writeTrailer(offset, new Trailer(0, 0, lastKey, 0, List.of()));
+            if (file != null) file.writeTrailer(offset, new Trailer(compacted, 0, lastKey, 0, List.of()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -82,14 +86,18 @@ public final class ReceivedChanges implements AutoCloseable {
     }
 
     /** Passes on the changes of a store in revision order, and deletes their file. Returns false if there is no usable file. */
-    static boolean drain(Disk disk, @Nullable CheckpointTarget target, Consumer<KeyChange> changes) {
+    static boolean drain(Disk disk, BufferedBackend store, Consumer<KeyChange> changes) {
+        var target = store.checkpointTarget();
         if (target == null || !disk.exists(target.directory().resolve(NAME))) return false;
         var path = target.directory().resolve(NAME);
         try {
             boolean usable;
             try (var file = new CheckpointFile(disk.openReadOnly(path))) {
                 var intact = file.verify();
+                // actd 0.2.0 may have written to the store or compacted it since.
+                long compacted = StoreLoader.decodeRevision(store.get(Bucket.META, CompactionQueue.FINISHED));
                 usable = !intact.isEmpty()
+                        && intact.getFirst().trailer().revision() == compacted
                         && Arrays.equals(intact.getFirst().trailer().lastKey(), target.lastKey());
                 if (usable) {
                     for (var run = new RunReader(file.chunks(intact.getFirst())); run.next(); )

@@ -50,8 +50,7 @@ final class StoreLoader {
             add(change, storedBytes(change.key(), change.recordBytes()));
             progress.add(change.recordBytes());
         };
-        if (segments.isEmpty() && ReceivedChanges.drain(environment.disk(), backend.checkpointTarget(), received))
-            return;
+        if (segments.isEmpty() && ReceivedChanges.drain(environment.disk(), backend, received)) return;
         var from = segments.isEmpty() ? new byte[0] : RevisionKeys.start(lastMain + 1);
         try (var records = backend.scan(Bucket.KEY, from, null)) {
             while (records.next()) {
@@ -116,7 +115,7 @@ final class StoreLoader {
     /** @param recordBytes 0 for a tombstone, and for the placeholder without a key */
     private static long storedBytes(byte[] key, int recordBytes) {
         return recordBytes == 0 && key.length > 0
-                ? RevisionKeys.PUT_LENGTH + 1L + KeyValueDecoder.tombstone(key).length
+                ? (long) RevisionKeys.TOMBSTONE_LENGTH + KeyValueDecoder.tombstoneBytes(key)
                 : (long) RevisionKeys.PUT_LENGTH + recordBytes;
     }
 

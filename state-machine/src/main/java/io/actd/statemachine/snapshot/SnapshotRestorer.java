@@ -71,6 +71,9 @@ public final class SnapshotRestorer implements AutoCloseable {
     }
 
     private static byte @Nullable [] newestRevision(Backend backend) {
+        // The scan could outlast the sender's timeout, so it is left for the rare cases.
+        var target = backend.checkpointTarget();
+        if (target != null && backend.get(Bucket.KEY, target.lastKey()) != null) return target.lastKey();
         byte[] newest = null;
         try (var records = backend.scan(Bucket.KEY, FIRST, null)) {
             while (records.next()) newest = records.key();
@@ -172,7 +175,7 @@ public final class SnapshotRestorer implements AutoCloseable {
             throw new CorruptSnapshotException("the interrupted transfer had newer revisions than the sender");
         write();
         if (completion.isEmpty()) throw new CorruptSnapshotException("the snapshot has no consistent index");
-        changes.finish();
+        changes.finish(backend);
         failpoints.hit("copy-before-complete");
         backend.write(completion, true);
         complete = true;
