@@ -68,8 +68,8 @@ persistence:
   # Empty: the default class.
   storageClass: ""
 
-# The heap may use half of the memory limit, and keys and leases 30 % of the heap: 300 MiB, or about 4 million keys of 60 bytes.
-# With values of 500 bytes, these also fill the default quota of 2 GiB. Raise both together (docs/operations/sizing.md).
+# The heap may use half of the memory limit, and keys and leases half of the heap: 512 MiB, or about 10 million keys with long common prefixes.
+# A store of more than 2 GiB also needs a larger quota and a larger volume (docs/operations/sizing.md).
 resources:
   requests: {cpu: 500m, memory: 2Gi}
   limits: {memory: 2Gi}

@@ -253,13 +253,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         run = state.store().compactionRun();
         if (run != null) {
             compactionStartNanos = clock.nanoTime();
-            var label = "compacting at revision " + run.revision();
-            progress = new ProgressReporter(
-                    clock,
-                    label,
-                    ProgressReporter.Unit.REVISIONS,
-                    state.store().recordCount(),
-                    getContext().getLog()::info);
+            progress = null;
             onRemoveBatch();
         } else if (!awaitingFlush) {
             waitingForCompaction.forEach(Runnable::run);
@@ -281,7 +275,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
             timers.startSingleTimer(RemoveBatch.INSTANCE, Duration.ofMinutes(1));
             return;
         }
-        if (progress != null) progress.add(current.passedRecords() - passedBefore);
+        if (current.passedRecords() > passedBefore) reportProgress(current, current.passedRecords() - passedBefore);
         metrics.compactedBatch(current.removedRecords() - removedBefore, clock.nanoTime() - startNanos);
         if (!current.isFinished()) {
             timers.startSingleTimer(RemoveBatch.INSTANCE, pacing.pause());
@@ -296,6 +290,20 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
             scheduleCheckpoint();
             beginCompaction();
         }
+    }
+
+    /** The estimate begins with the first record, because a compaction may first wait for reads. */
+    private void reportProgress(PhysicalCompaction compaction, long records) {
+        if (progress == null) {
+            var label = "compacting at revision " + compaction.revision();
+            progress = new ProgressReporter(
+                    clock,
+                    label,
+                    ProgressReporter.Unit.REVISIONS,
+                    state.store().recordCount(),
+                    getContext().getLog()::info);
+        }
+        progress.add(records);
     }
 
     /**
