@@ -86,7 +86,7 @@ final class HashResponder {
     }
 
     /**
-     * Hashes for a few milliseconds, and responds to the matching requests once the hash is complete. Blocking I/O.
+     * Hashes for up to about 50 ms, and responds to the matching requests once the hash is complete. Blocking I/O.
      *
      * @throws UncheckedIOException if the store cannot be read
      */

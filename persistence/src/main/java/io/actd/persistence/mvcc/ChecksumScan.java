@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChecksumScan {
     /** Flushes or other reads may wait for the thread of a step. */
-    static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     interface Visitor {
         /**
@@ -55,7 +55,7 @@ final class ChecksumScan {
         hash.append(Bucket.KEY.etcdName());
     }
 
-    /** Continues for a few milliseconds, or until {@code isFull} holds. Returns false once the scan is finished. */
+    /** Continues for up to about 50 ms, or until {@code isFull} holds. Returns false once the scan is finished. */
     boolean step(Visitor visitor, BooleanSupplier isFull) {
         var clock = store.environment.clock();
         for (long start = clock.nanoTime(); !finished && clock.nanoTime() - start < STEP_NANOS; ) {

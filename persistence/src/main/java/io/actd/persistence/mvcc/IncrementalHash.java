@@ -21,7 +21,7 @@ public final class IncrementalHash {
         this.scan = new ChecksumScan(store, revision, obsoleteAt, compactedRevision);
     }
 
-    /** Hashes for a few milliseconds. Returns false if there is nothing more to do. */
+    /** Hashes for up to about 50 ms. Returns false if there is nothing more to do. */
     public boolean step() {
         return !isInvalidated() && scan.step(this::isHashed, () -> false);
     }

@@ -73,7 +73,7 @@ public final class PhysicalCompaction {
         return indexNanos;
     }
 
-    /** Works for a few milliseconds, and deletes at most {@code maxRecords} records. Returns false once the compaction is finished. */
+    /** Works for up to about 50 ms, and deletes at most {@code maxRecords} records. Returns false once the compaction is finished. */
     public boolean step(int maxRecords) {
         if (finished) return false;
         if (scan == null) {

@@ -30,7 +30,7 @@ final class StoreFiles {
     private final Clock clock = new Clock() {
         @Override
         public long nanoTime() {
-            nanos += Duration.ofMillis(7).toNanos();
+            nanos += Duration.ofMillis(17).toNanos();
             return nanos;
         }
 
