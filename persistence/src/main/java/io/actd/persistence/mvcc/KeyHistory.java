@@ -362,12 +362,6 @@ public abstract sealed class KeyHistory {
         return position >= 0 && !isTombstone(position);
     }
 
-    /** True if this change is the newest one at or below {@code revision}. */
-    final boolean isNewestAt(long revision, long main, int sub) {
-        int position = find(revision);
-        return position >= 0 && main(position) == main && sub(position) == sub;
-    }
-
     /**
      * Returns the history after a compaction (spec FM-67): this object if nothing is removed, null if everything is. A
      * tombstone at exactly that revision is removed here, but its record stays for watches, which then bypass the
