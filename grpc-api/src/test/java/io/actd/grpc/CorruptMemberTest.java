@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CorruptMemberTest {
-    private static final String CORRUPT = "etcdserver: the data of this member is corrupt, it is being replaced";
+    private static final String CORRUPT = "etcdserver: the data of this member is corrupt";
 
     private static HttpResponse<String> get(TestServer server, String path) throws Exception {
         try (var client = HttpClient.newHttpClient()) {

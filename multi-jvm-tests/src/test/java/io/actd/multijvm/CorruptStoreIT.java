@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("fault")
 class CorruptStoreIT {
     private static final String KEY = "balance";
-    private static final String CORRUPT_ERROR = "etcdserver: the data of this member is corrupt, it is being replaced";
+    private static final String CORRUPT_ERROR = "etcdserver: the data of this member is corrupt";
 
     @RegisterExtension
     final Servers servers = new Servers();

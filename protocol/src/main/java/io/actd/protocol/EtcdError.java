@@ -91,7 +91,7 @@ public enum EtcdError {
     TOO_MANY_REQUESTS(61, 2, "etcdserver: too many requests"),
     PROPOSAL_DROPPED(62, 2, "raft proposal dropped"),
     /** Only in actd: etcd members keep serving corrupt data. Clients try another member. */
-    STORE_CORRUPT(75, 14, "etcdserver: the data of this member is corrupt, it is being replaced"),
+    STORE_CORRUPT(75, 14, "etcdserver: the data of this member is corrupt"),
     /** Only in actd: the member has freed its key index to load another. Clients try another member. */
     INSTALLING_SNAPSHOT(154, 14, "actd: this member is installing a snapshot: use another member"),
     /** Only in actd: a replica raises no alarm. Clients try another member. */
