@@ -33,8 +33,7 @@ record Importer(Path dataDir, @Nullable Path walDir) {
             throw CommandException.error(dataDir + " is a data directory of actd: expected one of etcd");
         }
         try (var etcd = StoreFile.open(store(StoppedMember.readWal(wal)))) {
-            var log = readWal(wal, etcd);
-            var derived = EtcdStore.read(DataDirBuilder.ENVIRONMENT.disk(), etcd.file(), snapDir(), log);
+            var derived = EtcdStore.read(DataDirBuilder.ENVIRONMENT.disk(), etcd.file(), snapDir(), readWal(wal, etcd));
             beforeWriting.accept(derived.members());
             try (var created = DataDirBuilder.begin(target, null)) {
                 SnapshotMetadata applied;
