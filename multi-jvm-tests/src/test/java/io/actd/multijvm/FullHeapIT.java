@@ -152,9 +152,8 @@ class FullHeapIT {
             var all = DeleteRangeRequest.newBuilder().setKey(KeyRange.ZERO).setRangeEnd(KeyRange.ZERO);
             var deleted = Await.retry("the delete", () -> client.call(KVGrpc.getDeleteRangeMethod(), all.build()));
             client.compact(deleted.getHeader().getRevision());
-            for (var member : cluster.members()) {
-                Await.until("free memory", () -> used(member) < 0.01);
-            }
+            // The tombstones at the compacted revision stay until the next compaction.
+            for (var member : cluster.members()) Await.until("room for writes", () -> used(member) < 0.5);
             var alarms = MaintenanceGrpc.getAlarmMethod();
             for (var alarm :
                     client.call(alarms, AlarmRequest.getDefaultInstance()).getAlarmsList()) {
@@ -166,6 +165,8 @@ class FullHeapIT {
                                 .build());
             }
             client.put("key", "value");
+            client.compact(deleted.getHeader().getRevision() + 1);
+            for (var member : cluster.members()) Await.until("free memory", () -> used(member) < 0.01);
         }
         cluster.awaitEqualHashes();
         assertEquals(cluster.members(), cluster.running());
