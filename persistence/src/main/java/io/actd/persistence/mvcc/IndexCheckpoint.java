@@ -145,10 +145,10 @@ public final class IndexCheckpoint {
     private void work(long minRevision) {
         var target = Objects.requireNonNull(store.backend.checkpointTarget());
         var clock = store.environment.clock();
-        var save = saving != null ? saving : new Save(target, Math.max(minRevision, flushedRevision(target)));
+        var save = saving != null ? saving : new Save(Math.max(minRevision, flushedRevision(target)));
         saving = null;
         try {
-            if (save.step()) saving = save;
+            if (save.step(target)) saving = save;
             else earliestNanos = clock.nanoTime() + MIN_PAUSE_NANOS;
         } catch (IOException | UncheckedIOException e) {
             if (e instanceof UncheckedIOException readFailure) store.reportIfDamaged(readFailure);
@@ -176,7 +176,6 @@ public final class IndexCheckpoint {
     /** Writes one segment. It keeps no file open between its steps, so it can simply be dropped. */
     private final class Save {
         private final long revision;
-        private final CheckpointTarget target;
         private final long cost = writtenCost();
         /** The segments that this one follows. */
         private final List<Segment> earlier = needsRewrite() ? List.of() : segments;
@@ -192,14 +191,15 @@ public final class IndexCheckpoint {
         private long offset = start;
         private long changes;
         private long readBytes;
+        private long flushedRevision;
 
-        Save(CheckpointTarget target, long revision) {
-            this.target = target;
+        Save(long revision) {
             this.revision = revision;
         }
 
         /** Returns false once the segment is complete and durable. */
-        boolean step() throws IOException {
+        boolean step(CheckpointTarget target) throws IOException {
+            flushedRevision = flushedRevision(target);
             boolean more = encodeSome();
             var path = target.directory().resolve(earlier.isEmpty() ? NEW_NAME : NAME);
             if (!disk.exists(target.directory())) disk.createDirectories(target.directory());
@@ -276,8 +276,10 @@ public final class IndexCheckpoint {
                         history.createRevision,
                         history.version,
                         history.lease);
-            // The key has changed since the checkpoint's revision, so only the record still has its version and its
-            // lease.
+            // A start replays the next change, because the trailer requires that the store has all that is flushed now.
+            if (history.main(at + 1) <= flushedRevision)
+                return new KeyChange(key, main, sub, history.recordBytes(at), key.length, main, 1, 0);
+            // A crash may lose the next change, and only the record still has the version and the lease of this one.
             var recordKey = RevisionKeys.put(main, sub);
             readBytes += Math.max(history.recordBytes(at), PAGE_BYTES);
             return KeyChange.of(recordKey, Objects.requireNonNull(store.backend.get(Bucket.KEY, recordKey)));

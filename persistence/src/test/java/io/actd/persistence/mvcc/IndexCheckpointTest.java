@@ -161,6 +161,24 @@ final class IndexCheckpointTest {
     }
 
     @Test
+    void keysWrittenAndFlushedDuringACheckpoint_areNotRead() {
+        put(member, 0, KEYS, 300);
+        long revision = member.store.revision();
+        // The first step ends early, because it has to read the records that these unflushed writes have replaced.
+        for (int i = 0; i < KEYS; i++)
+            member.apply(new Command(List.of(new Op(key(i), i % 2 == 0 ? null : ByteString.EMPTY, 7)), 0));
+        member.store.checkpoint().step();
+        assertEquals(-1, member.store.checkpoint().revision());
+        member.flush();
+
+        assertEquals(0, blobReads(member.store.checkpoint()::step));
+        assertEquals(revision, member.store.checkpoint().revision());
+        assertRestarts(true);
+        assertEquals(7L, member.leasedKeys.get(key(1).key()));
+        assertEquals(KEYS / 2, member.leasedKeys.size());
+    }
+
+    @Test
     void diskFailsAtAnyOperationOfACheckpoint_compactionFinishesAndTheStoreRestarts() {
         fill(300);
         for (int round = 0; round < 40; round++) {
