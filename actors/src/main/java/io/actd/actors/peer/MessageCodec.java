@@ -95,6 +95,7 @@ final class MessageCodec {
                         .setZone(status.getZone())
                         .setStopping(status.getStopping())
                         .setAwaitsHandover(status.getAwaitsHandover())
+                        .setStarting(status.getStarting())
                         .setProblem(status.getProblem())
                         .setManaged(status.getManaged());
             case PeerMessage.QueryResponse m ->
@@ -296,6 +297,7 @@ final class MessageCodec {
                         .setZone(m.getZone())
                         .setStopping(m.getStopping())
                         .setAwaitsHandover(m.getAwaitsHandover())
+                        .setStarting(m.getStarting())
                         .setProblem(m.getProblem())
                         .setManaged(m.getManaged());
                 yield new PeerMessage.QueryResponse(from, to, m.getId(), status.build());

@@ -88,6 +88,7 @@ final class SampleMessages {
                                 .setZone("a")
                                 .setStopping(true)
                                 .setAwaitsHandover(true)
+                                .setStarting(true)
                                 .setProblem("p")
                                 .setManaged(true)
                                 .build()),
