@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,9 +41,10 @@ class BackupIT {
 
     /** The newest revision that can be restored from the backup. */
     static Optional<Long> saved(Path backup) {
-        var result = ExternalCommand.run(List.of("../bin/actdctl", "backup", "list", backup.toString()), Map.of(), "");
-        var cells = result.out().strip().split(", ");
-        return result.exitCode() == 0 && cells.length > 3 ? Optional.of(Long.parseLong(cells[3])) : Optional.empty();
+        var result = ExternalCommand.run(
+                List.of("../bin/actdctl", "backup", "list", backup.toString(), "-w", "json"), Map.of(), "");
+        var last = Pattern.compile("\"lastRevision\":(\\d+)").matcher(result.out());
+        return last.find() ? Optional.of(Long.parseLong(last.group(1))) : Optional.empty();
     }
 
     /** Returns the last revision. */

@@ -18,7 +18,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "backup",
         description = "Continuous backup and point-in-time restore.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             BackupCommands.Run.class,
             OfflineBackupCommands.Restore.class,
@@ -28,8 +27,9 @@ import picocli.CommandLine.Option;
 final class BackupCommands extends CommandGroup {
     @Command(
             name = "run",
+            customSynopsis = "LOCATION",
             description = {
-                "Saves a snapshot, then records every change until interrupted: run LOCATION.",
+                "Saves a snapshot, then records every change until interrupted.",
                 "",
                 "LOCATION is a directory, or s3://BUCKET/PREFIX with the AWS SDK's usual credentials, region and endpoint.",
                 "Of etcd, which does not serve its log, it saves only snapshots.",

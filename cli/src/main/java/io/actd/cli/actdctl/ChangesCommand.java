@@ -14,7 +14,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "changes",
-        description = "Prints every put and deletion under a prefix, oldest first: changes [PREFIX].",
+        customSynopsis = "[PREFIX]",
+        description = "Prints every put and deletion under a prefix, oldest first.",
         footer = {
             "",
             "Example:",

@@ -8,8 +8,9 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "compaction",
+        customSynopsis = "REVISION",
         aliases = "compact",
-        description = "Discards the history before a revision: compaction REVISION.")
+        description = "Discards the history before a revision.")
 final class CompactionCommand extends ClientCommand {
     @Option(names = "--physical", description = "waits until the old revisions are physically removed")
     boolean physical;

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "del", description = "Deletes a key or a range of keys: del KEY [END].")
+@Command(name = "del", customSynopsis = "KEY [END]", description = "Deletes a key or a range of keys.")
 final class DelCommand extends ClientCommand {
     private static final long WARNING_DELAY_MILLIS = 2000;
 

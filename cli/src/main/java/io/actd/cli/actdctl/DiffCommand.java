@@ -1,6 +1,7 @@
 package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
+import io.actd.cli.common.PointInTime;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
@@ -15,12 +16,14 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "diff",
-        description = "Prints how keys differ between two revisions or times: diff [PREFIX] --from A [--to B].",
+        customSynopsis = "[PREFIX] --from POINT [--to POINT]",
+        description = "Prints how keys differ between two revisions or times.",
         footer = {
             "",
             "Example:",
             "  actdctl diff config/ --from 120 --to 150",
             "",
+            "POINT is " + PointInTime.FORMS + ".",
             "Old values are marked with -, new values with +."
         })
 final class DiffCommand extends ClientCommand {

@@ -17,8 +17,9 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "drain",
+        customSynopsis = "NAME",
         description = {
-            "Moves a member's vote to a replica, and removes it for good: drain NAME.",
+            "Moves a member's vote to a replica, and removes it for good.",
             "",
             "Waits until the member has left, for up to 5m unless --command-timeout is set. The drain continues if this command ends earlier."
                     + " No process can join under a drained name."

@@ -11,8 +11,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "elect",
-        description =
-                "Campaigns in an election and leads until interrupted: elect NAME PROPOSAL. Or observes it: elect -l NAME.")
+        customSynopsis = {"NAME PROPOSAL", "--listen NAME"},
+        description = "Campaigns in an election and leads until interrupted, or observes it.")
 final class ElectCommand extends ClientCommand {
     private static final long TTL_SECONDS = 60;
 

@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "get",
-        description = "Gets a key or a range of keys: get KEY [END].",
+        customSynopsis = "KEY [END]",
+        description = "Gets a key or a range of keys.",
         footer = {
             "",
             "Examples:",
@@ -69,7 +70,7 @@ final class GetCommand extends ClientCommand {
     @Option(names = "--rev", paramLabel = "<rev>", description = "reads at this revision")
     long revision;
 
-    @Option(names = "--at", paramLabel = "TIME", description = "reads at this time, e.g. 10:42 or 2026-12-19T10:42")
+    @Option(names = "--at", paramLabel = "POINT", description = "reads at " + PointInTime.FORMS)
     String at = "";
 
     @Option(

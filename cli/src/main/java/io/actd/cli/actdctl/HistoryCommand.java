@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "history",
-        description = "Prints the uncompacted versions and deletions of a key, newest first: history KEY.",
+        customSynopsis = "KEY",
+        description = "Prints the uncompacted versions and deletions of a key, newest first.",
         footer = {"", "Example:", "  actdctl history greeting --limit 5"})
 final class HistoryCommand extends ClientCommand {
     private static final long PROGRESS_INTERVAL_NANOS = 50_000_000;

@@ -43,7 +43,7 @@ final class LeaseCommands extends CommandGroup {
         return GoJson.object(header, false);
     }
 
-    @Command(name = "grant", description = "Creates a lease: grant SECONDS.")
+    @Command(name = "grant", customSynopsis = "SECONDS", description = "Creates a lease.")
     static final class Grant extends ClientCommand {
         @Override
         int run() {
@@ -70,7 +70,7 @@ final class LeaseCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "revoke", description = "Revokes a lease and deletes its keys: revoke ID.")
+    @Command(name = "revoke", customSynopsis = "ID", description = "Revokes a lease and deletes its keys.")
     static final class Revoke extends ClientCommand {
         @Override
         int run() {
@@ -86,7 +86,7 @@ final class LeaseCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "timetolive", description = "Prints the remaining TTL of a lease: timetolive ID.")
+    @Command(name = "timetolive", customSynopsis = "ID", description = "Prints the remaining TTL of a lease.")
     static final class TimeToLive extends ClientCommand {
         @Option(names = "--keys", description = "also lists the attached keys")
         boolean keys;
@@ -153,7 +153,7 @@ final class LeaseCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "keep-alive", description = "Keeps a lease alive until interrupted: keep-alive ID.")
+    @Command(name = "keep-alive", customSynopsis = "ID", description = "Keeps a lease alive until interrupted.")
     static final class KeepAlive extends ClientCommand {
         @Option(names = "--once", description = "sends a single keep-alive and exits")
         boolean once;

@@ -12,8 +12,9 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "lock",
+        customSynopsis = "NAME [COMMAND...]",
         description = {
-            "Acquires a named lock: lock NAME [COMMAND...].",
+            "Acquires a named lock.",
             "",
             "Holds the lock until interrupted, or until COMMAND exits. COMMAND gets ETCD_LOCK_KEY and ETCD_LOCK_REV in its"
                     + " environment, and actdctl exits with its status."

@@ -89,7 +89,8 @@ final class MemberCommands extends CommandGroup {
 
     @Command(
             name = "add",
-            description = "Adds a member and prints the settings to start it with: add NAME --peer-urls URL,...",
+            customSynopsis = "NAME --peer-urls URL,...",
+            description = "Adds a member and prints the settings to start it with.",
             footer = {"", "Example:", "  actdctl member add m4 --peer-urls http://10.0.0.4:2380 --learner"})
     static final class Add extends ClientCommand {
         @Option(names = "--peer-urls", description = "peer URLs of the new member")
@@ -129,7 +130,7 @@ final class MemberCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "remove", description = "Removes a member permanently: remove NAME|ID.")
+    @Command(name = "remove", customSynopsis = "NAME|ID", description = "Removes a member permanently.")
     static final class Remove extends ClientCommand {
         @Override
         int run() {
@@ -143,7 +144,10 @@ final class MemberCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "update", description = "Updates the peer URLs of a member: update NAME|ID --peer-urls URL,...")
+    @Command(
+            name = "update",
+            customSynopsis = "NAME|ID --peer-urls URL,...",
+            description = "Updates the peer URLs of a member.")
     static final class Update extends ClientCommand {
         @Option(names = "--peer-urls", description = "new peer URLs")
         String peerUrls = "";
@@ -161,7 +165,7 @@ final class MemberCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "promote", description = "Promotes a learner to a voting member: promote NAME|ID.")
+    @Command(name = "promote", customSynopsis = "NAME|ID", description = "Promotes a learner to a voting member.")
     static final class Promote extends ClientCommand {
         @Override
         int run() {

@@ -8,8 +8,8 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "move-leader",
-        description =
-                "Transfers leadership to another member: move-leader NAME|ID. The leader must be among the endpoints.")
+        customSynopsis = "NAME|ID",
+        description = "Transfers leadership to another member. The leader must be among the endpoints.")
 final class MoveLeaderCommand extends ClientCommand {
     @Override
     int run() {

@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "put",
-        description = "Puts a key: put KEY VALUE. Reads the value from standard input if it is omitted.",
+        customSynopsis = "KEY [VALUE]",
+        description = "Puts a key. Reads the value from standard input if it is omitted.",
         footer = {
             "",
             "Examples:",

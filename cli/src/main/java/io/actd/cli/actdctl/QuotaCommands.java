@@ -41,8 +41,8 @@ final class QuotaCommands extends CommandGroup {
 
     @Command(
             name = "set",
-            description =
-                    "Creates or replaces a quota: quota set PREFIX, or quota set --role ROLE. An omitted limit is removed.",
+            customSynopsis = {"PREFIX", "--role ROLE"},
+            description = "Creates or replaces a quota. An omitted limit is removed.",
             footer = {
                 "",
                 "Examples:",
@@ -163,7 +163,10 @@ final class QuotaCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "delete", description = "Removes a quota: quota delete PREFIX, or quota delete --role ROLE.")
+    @Command(
+            name = "delete",
+            customSynopsis = {"PREFIX", "--role ROLE"},
+            description = "Removes a quota.")
     static final class Delete extends ClientCommand {
         @Option(names = "--role", description = "removes the quota of this role instead of a prefix")
         String role = "";

@@ -64,7 +64,7 @@ final class RoleCommands extends CommandGroup {
         return ClientCommand.Range.of(keys, prefix, fromKey);
     }
 
-    @Command(name = "add", description = "Adds a role: add NAME.")
+    @Command(name = "add", customSynopsis = "NAME", description = "Adds a role.")
     static final class Add extends ClientCommand {
         @Override
         int run() {
@@ -76,7 +76,7 @@ final class RoleCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "delete", description = "Deletes a role: delete NAME.")
+    @Command(name = "delete", customSynopsis = "NAME", description = "Deletes a role.")
     static final class Delete extends ClientCommand {
         @Override
         int run() {
@@ -88,7 +88,7 @@ final class RoleCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "get", description = "Prints the permissions of a role: get NAME.")
+    @Command(name = "get", customSynopsis = "NAME", description = "Prints the permissions of a role.")
     static final class Get extends ClientCommand {
         @Override
         int run() {
@@ -125,7 +125,8 @@ final class RoleCommands extends CommandGroup {
 
     @Command(
             name = "grant-permission",
-            description = "Grants a permission to a role: grant-permission ROLE read|write|readwrite KEY [END].",
+            customSynopsis = "ROLE read|write|readwrite KEY [END]",
+            description = "Grants a permission to a role.",
             footer = {"", "Example:", "  actdctl role grant-permission reader read config/ --prefix"})
     static final class GrantPermission extends ClientCommand {
         private static final Map<String, Permission.Type> TYPES = Map.of(
@@ -158,7 +159,8 @@ final class RoleCommands extends CommandGroup {
 
     @Command(
             name = "revoke-permission",
-            description = "Revokes a permission from a role: revoke-permission ROLE KEY [END].")
+            customSynopsis = "ROLE KEY [END]",
+            description = "Revokes a permission from a role.")
     static final class RevokePermission extends ClientCommand {
         @Option(names = "--prefix", description = "selects all keys with this prefix")
         boolean prefix;

@@ -46,8 +46,8 @@ final class ServiceCommands extends CommandGroup {
 
     @Command(
             name = "register",
-            description = "Registers an instance: service register NAME HOST:PORT. With a check, it is published only "
-                    + "while the check passes.",
+            customSynopsis = "NAME HOST:PORT",
+            description = "Registers an instance. With a check, it is published only " + "while the check passes.",
             footer = {
                 "",
                 "Examples:",
@@ -119,7 +119,7 @@ final class ServiceCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "list", description = "Lists instances with the state of their checks: service list [NAME].")
+    @Command(name = "list", customSynopsis = "[NAME]", description = "Lists instances with the state of their checks.")
     static final class ListCommand extends ServiceCommand {
         @Override
         int run() {
@@ -165,7 +165,7 @@ final class ServiceCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "deregister", description = "Removes an instance and its check: service deregister NAME HOST:PORT.")
+    @Command(name = "deregister", customSynopsis = "NAME HOST:PORT", description = "Removes an instance and its check.")
     static final class Deregister extends ServiceCommand {
         @Override
         int run() {

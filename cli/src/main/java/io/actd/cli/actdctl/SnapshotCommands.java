@@ -29,7 +29,8 @@ import picocli.CommandLine.Command;
 final class SnapshotCommands extends CommandGroup {
     @Command(
             name = "save",
-            description = "Saves a snapshot of one endpoint to a file: save FILE.",
+            customSynopsis = "FILE",
+            description = "Saves a snapshot of one endpoint to a file.",
             footer = {"", "Example:", "  actdctl --endpoints 10.0.0.1:2379 snapshot save backup.db"})
     static final class Save extends ClientCommand {
         private static final int NOT_SAVED = 5;

@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "top",
-        description = "Shows live key counts, sizes and write rates by prefix: top [PREFIX]. Needs actd.",
+        customSynopsis = "[PREFIX]",
+        description = "Shows live key counts, sizes and write rates by prefix. Needs actd.",
         footer = {
             "",
             "Examples:",

@@ -20,7 +20,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "undo",
-        description = "Restores all keys with a prefix to an earlier state: undo PREFIX --to POINT.",
+        customSynopsis = "PREFIX --to POINT",
+        description = "Restores all keys with a prefix to an earlier state.",
         footer = {
             "",
             "Example:",

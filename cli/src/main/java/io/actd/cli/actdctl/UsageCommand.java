@@ -12,7 +12,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "usage",
-        description = "Shows keys, sizes and write rates for the children of a prefix: usage [PREFIX]. Needs actd.",
+        customSynopsis = "[PREFIX]",
+        description = "Shows keys, sizes and write rates for the children of a prefix. Needs actd.",
         footer = {
             "",
             "Examples:",

@@ -53,7 +53,10 @@ final class UserCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "add", description = "Adds a user: add NAME[:PASSWORD]. Prompts for a missing password.")
+    @Command(
+            name = "add",
+            customSynopsis = "NAME[:PASSWORD]",
+            description = "Adds a user. Prompts for a missing password.")
     static final class Add extends PasswordCommand {
         @Option(names = "--new-user-password", description = "password of the new user")
         String newPassword = "";
@@ -84,7 +87,7 @@ final class UserCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "delete", description = "Deletes a user: delete NAME.")
+    @Command(name = "delete", customSynopsis = "NAME", description = "Deletes a user.")
     static final class Delete extends ClientCommand {
         @Override
         int run() {
@@ -96,7 +99,7 @@ final class UserCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "get", description = "Prints the roles of a user: get NAME.")
+    @Command(name = "get", customSynopsis = "NAME", description = "Prints the roles of a user.")
     static final class Get extends ClientCommand {
         @Option(names = "--detail", description = "also prints the permissions of each role")
         boolean detail;
@@ -139,7 +142,7 @@ final class UserCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "passwd", description = "Changes the password of a user: passwd NAME.")
+    @Command(name = "passwd", customSynopsis = "NAME", description = "Changes the password of a user.")
     static final class Passwd extends PasswordCommand {
         @Override
         int run() {
@@ -152,7 +155,7 @@ final class UserCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "grant-role", description = "Grants a role to a user: grant-role USER ROLE.")
+    @Command(name = "grant-role", customSynopsis = "USER ROLE", description = "Grants a role to a user.")
     static final class GrantRole extends ClientCommand {
         @Override
         int run() {
@@ -167,7 +170,7 @@ final class UserCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "revoke-role", description = "Revokes a role from a user: revoke-role USER ROLE.")
+    @Command(name = "revoke-role", customSynopsis = "USER ROLE", description = "Revokes a role from a user.")
     static final class RevokeRole extends ClientCommand {
         @Override
         int run() {

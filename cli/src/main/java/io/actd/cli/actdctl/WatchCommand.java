@@ -28,8 +28,9 @@ import picocli.CommandLine.ParameterException;
 
 @Command(
         name = "watch",
+        customSynopsis = "KEY [END] [-- COMMAND...]",
         description = {
-            "Watches a key or a range of keys: watch KEY [END] [-- COMMAND...].",
+            "Watches a key or a range of keys.",
             "",
             "Resumes without losing events when a server restarts. COMMAND runs for each event, which is passed in"
                     + " ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY, ETCD_WATCH_VALUE and ETCD_WATCH_REVISION."

@@ -19,7 +19,6 @@ import picocli.CommandLine.ScopeType;
         name = "actdutl",
         description = "Offline tool for the data directories and snapshots of actd and etcd.",
         versionProvider = VersionCommand.class,
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             OfflineSnapshotCommands.class,
             ImportCommand.class,

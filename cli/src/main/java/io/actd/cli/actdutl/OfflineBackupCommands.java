@@ -24,7 +24,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description = "Lists, verifies and restores the backups of \"actdctl backup run\".",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             OfflineBackupCommands.Restore.class,
             OfflineBackupCommands.Verify.class,
@@ -136,11 +135,15 @@ public final class OfflineBackupCommands extends CommandGroup {
         void run(Backup backup) throws IOException {
             var spans = new ArrayList<Span>();
             for (var series : backup.series()) add(series, spans);
+            if (spans.isEmpty()) {
+                printError("No backup found in " + backup + ". \"actdctl backup run\" creates one.");
+                if (format().equals("simple") || format().equals("table")) return;
+            }
             var table = new Table("from", "to", "first revision", "last revision", "size", "what", "series");
             spans.forEach(span -> table.row(span.cells().toArray(String[]::new)));
             print(Actdutl.selectFormat(
                     format(),
-                    spans.stream().map(span -> String.join(", ", span.cells())).collect(Collectors.joining("\n")),
+                    table.toPlainString().stripTrailing(),
                     spans.stream().map(Span::json).collect(Collectors.joining(",", "[", "]")),
                     spans.stream().map(Span::json).collect(Collectors.joining("\n", "", "\n")),
                     table.toString()));

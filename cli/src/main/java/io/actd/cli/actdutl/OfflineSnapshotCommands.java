@@ -14,7 +14,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "snapshot",
         description = "Inspects and restores snapshots.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {OfflineSnapshotCommands.Status.class, OfflineSnapshotCommands.Restore.class})
 final class OfflineSnapshotCommands extends CommandGroup {
     private static Path onlyFile(String command, List<Path> files) {

@@ -2,12 +2,10 @@ package io.actd.cli.common;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** A command that only groups subcommands, e.g. {@code member}. Without a subcommand it shows its help. */
-@Command(synopsisSubcommandLabel = "COMMAND")
 public abstract class CommandGroup implements Runnable {
     @Spec
     @Nullable

@@ -46,6 +46,7 @@ public final class CommandRunner {
      */
     public static int run(CommandLine line, Collection<String> subcommands, String... args) {
         line.setUsageHelpWidth(110);
+        line.setHelpFactory(Synopsis::new);
         line.setExpandAtFiles(false);
         line.setPosixClusteredShortOptionsAllowed(false);
         line.setParameterExceptionHandler((failure, given) -> onUsageError(failure, subcommands));

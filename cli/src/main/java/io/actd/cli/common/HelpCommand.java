@@ -5,9 +5,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code help COMMAND}: the same as {@code COMMAND --help}. */
-@Command(name = "help", description = "Shows the help of a command.")
+@Command(name = "help", customSynopsis = "[COMMAND...]", description = "Shows the help of a command.")
 public final class HelpCommand extends LocalCommand {
-    @Parameters(paramLabel = "COMMAND", arity = "0..*")
+    @Parameters(arity = "0..*", hidden = true)
     List<String> path = List.of();
 
     @Override

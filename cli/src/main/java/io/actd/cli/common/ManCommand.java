@@ -29,6 +29,8 @@ public final class ManCommand extends LocalCommand {
             var command = line.getCommandSpec();
             if (command.usageMessage().hidden()) return;
             page.append(".SS ").append(text(path + name));
+            for (var usage : Synopsis.lines(command))
+                page.append(".B ").append(text(usage)).append(".PP\n");
             paragraphs(page, List.of(command.usageMessage().description()));
             options(page, command);
             var footer = command.usageMessage().footer();

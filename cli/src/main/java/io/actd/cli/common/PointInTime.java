@@ -1,6 +1,8 @@
 package io.actd.cli.common;
 
+import io.actd.protocol.GoDuration;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -9,11 +11,12 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** The value of {@code --at} and similar flags: a revision or a time. */
 public sealed interface PointInTime {
     /** The accepted forms, for the help of {@code --at}. */
-    String FORMS = "a revision, or a time: 10:42, 2026-12-19T10:42:30, 2026-12-19T10:42Z";
+    String FORMS = "a revision, or a time: 5m (five minutes ago), 10:42, 2026-12-19T10:42:30, 2026-12-19T10:42Z";
 
     /** A revision of the store. */
     record Revision(long revision) implements PointInTime {}
@@ -23,13 +26,15 @@ public sealed interface PointInTime {
 
     /**
      * Parses a revision or a time. A time of day means its latest occurrence up to {@code now}, whose zone is the
-     * default.
+     * default. A duration such as {@code 5m}, {@code 1h30m} or {@code 2d} means that long before {@code now}; a day has 24 hours. A
+     * number without a unit is always a revision.
      *
      * @throws CommandException if the text has none of the {@link #FORMS}
      */
     static PointInTime parse(String flag, String text, ZonedDateTime now) {
         try {
             if (text.matches("[0-9]+")) return new Revision(Long.parseLong(text));
+            if (text.matches("[0-9].*[smhd]")) return new Time(now.toInstant().minus(age(text)));
             if (text.matches("[0-9]{1,2}:.*")) {
                 var today = now.with(LocalTime.parse(text.indexOf(':') == 1 ? "0" + text : text));
                 return new Time((today.isAfter(now) ? today.minusDays(1) : today).toInstant());
@@ -39,9 +44,17 @@ public sealed interface PointInTime {
                     time.matches(".*T.*(Z|[+-].*)")
                             ? OffsetDateTime.parse(time).toInstant()
                             : LocalDateTime.parse(time).atZone(now.getZone()).toInstant());
-        } catch (DateTimeException | NumberFormatException e) {
+        } catch (DateTimeException | IllegalArgumentException e) {
             throw CommandException.badArguments(flag + " " + text + ": use " + FORMS);
         }
+    }
+
+    /** Parses one of Go's durations, which may be preceded by a number of days. */
+    private static Duration age(String text) {
+        var parts = Pattern.compile("(?:([0-9]+)d)?([0-9].*)?").matcher(text);
+        if (!parts.matches()) throw new IllegalArgumentException(text);
+        return Duration.ofDays(parts.group(1) == null ? 0 : Integer.parseInt(parts.group(1)))
+                .plus(parts.group(2) == null ? Duration.ZERO : GoDuration.parse(parts.group(2)));
     }
 
     /** Parses a revision or a time, relative to the current time in the system's zone. */

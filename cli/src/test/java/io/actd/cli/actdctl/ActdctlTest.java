@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.actd.node.Actd;
 import io.actd.testkit.SrvServer;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -222,6 +225,28 @@ class ActdctlTest {
         var result = tool.run(command.split(" "));
         assertEquals(1, result.exitCode());
         assertTrue(result.err().contains("\n\nDid you mean this?\n\t" + suggestion + "\n\n"), result.err());
+    }
+
+    @Test
+    void usageLines_nameTheArguments() {
+        var out = new ByteArrayOutputStream();
+        var original = System.out;
+        System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
+        try {
+            tool.run("get", "--help");
+            tool.run("quota", "set", "--help");
+        } finally {
+            System.setOut(original);
+        }
+        assertEquals(
+                List.of(
+                        "Usage: actdctl get [FLAGS] KEY [END]",
+                        "Usage: actdctl quota set [FLAGS] PREFIX",
+                        "       actdctl quota set [FLAGS] --role ROLE"),
+                out.toString(StandardCharsets.UTF_8)
+                        .lines()
+                        .filter(line -> line.contains("[FLAGS]"))
+                        .toList());
     }
 
     @Test

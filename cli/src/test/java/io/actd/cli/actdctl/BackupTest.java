@@ -228,6 +228,9 @@ class BackupTest {
         assertTrue(actdutl("backup", "verify", backup())
                 .startsWith("0 " + backup() + " is valid: 1 snapshots, 1 change files"));
         assertEquals(0, tool.run("backup", "list", backup().toString()).exitCode());
+        var list = actdutl("backup", "list", backup());
+        assertTrue(
+                list.matches("0 FROM +TO +FIRST REVISION +LAST REVISION .*\n.* " + last + " .*every change.*\n"), list);
         tool.run("compaction", Long.toString(last));
         var between = PointInTime.text(sawMiddle.plusSeconds(1));
         assertEquals(

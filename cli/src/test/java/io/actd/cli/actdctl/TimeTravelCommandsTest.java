@@ -63,7 +63,7 @@ class TimeTravelCommandsTest {
         assertEquals(
                 "- g/a 1\n+ g/a 2\n- g/b 1\n+ g/c 3\n",
                 tool.run("diff", "g/", "--from", time).out());
-        var tooOld = tool.run("get", "g/a", "--at", "2001-01-01T00:00").err();
+        var tooOld = tool.run("get", "g/a", "--at", "1d").err();
         assertTrue(tooOld.contains("before the cluster began to record times"), tooOld);
     }
 

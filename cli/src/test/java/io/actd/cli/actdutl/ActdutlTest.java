@@ -280,6 +280,21 @@ class ActdutlTest {
     }
 
     @Test
+    void usageLine_namesTheArguments() {
+        assertTrue(run("backup", "restore", "-h").out.startsWith("Usage: actdutl backup restore [FLAGS] LOCATION\n"));
+        assertTrue(run("help", "backup").out.startsWith("Usage: actdutl backup [FLAGS] COMMAND\n"));
+        assertTrue(run("man").out.contains("\n.B actdutl snapshot status [FLAGS] FILE\n"));
+    }
+
+    @Test
+    void backupListOfAnEmptyDirectory_saysSo() throws IOException {
+        var empty = Files.createDirectory(directory.resolve("empty"));
+        var note = "No backup found in " + empty + ". \"actdctl backup run\" creates one.\n";
+        assertEquals(new Result(0, "", note), run("backup", "list", empty));
+        assertEquals(new Result(0, "[]\n", note), run("backup", "list", empty, "-w", "json"));
+    }
+
+    @Test
     void manualPage_hasCommandsAndFlags() {
         var page = run("man").out;
         assertTrue(page.startsWith(".TH ACTDUTL 1\n"), page);

@@ -27,8 +27,33 @@ class PointInTimeTest {
     }
 
     @Test
+    void durationWithAUnit_meansThatLongAgo() {
+        assertTime("2026-12-20T10:55:00Z", "5m");
+        assertTime("2026-12-20T10:59:30Z", "30s");
+        assertTime("2026-12-20T09:30:00Z", "1h30m");
+        assertTime("2026-12-20T09:30:00Z", "1.5h");
+        assertTime("2026-12-18T11:00:00Z", "2d");
+        assertTime("2026-12-18T23:00:00Z", "1d12h");
+        assertEquals(new PointInTime.Revision(0), PointInTime.parse("--at", "0", NOW));
+    }
+
+    @Test
     void malformedText_isRejected() {
-        for (var text : new String[] {"", "soon", "25:00", "2026-13-01T10:42", "99999999999999999999", "-5"}) {
+        for (var text : new String[] {
+            "",
+            "soon",
+            "25:00",
+            "2026-13-01T10:42",
+            "99999999999999999999",
+            "-5",
+            "-5m",
+            "1d-5m",
+            "1d5",
+            "1h2d",
+            "m",
+            "9999999h",
+            "99999999999d"
+        }) {
             assertEquals(
                     128,
                     assertThrows(CommandException.class, () -> PointInTime.parse("--at", text, NOW))
