@@ -21,6 +21,8 @@ run() {
     if aot_cache_is_valid "$dist"; then
         if [ -r "$dist/$tool.aot" ]; then cache=-XX:AOTCache=$dist/$tool.aot
         elif [ -r "$dist/$tool.jsa" ]; then cache=-XX:SharedArchiveFile=$dist/$tool.jsa; fi
+    elif [ -r "$scripts/build.sh" ]; then
+        train_tools "$tool" "$dist"
     fi
     quiet=-Xlog:disable
     [ "$jdk_feature" -lt 24 ] || quiet="$quiet --sun-misc-unsafe-memory-access=allow"
@@ -35,8 +37,12 @@ run() {
     # Restoring a backup needs as much heap as a member. On a large host, the AOT cache still needs compressed references.
     heap="-XX:+UseSerialGC -XX:MaxRAMPercentage=50 -XX:+UseCompressedOops"
 
+    # The tools need neither Netty's JFR events and native transport, nor picocli's support for java.sql, java.time and Groovy.
+    unused="-Dio.grpc.netty.shaded.io.netty.jfr.enabled=false -Dio.grpc.netty.shaded.io.netty.transport.noNative=true"
+    unused="$unused -Dpicocli.converters.excludes=java.sql.+,java.time.+ -Dpicocli.disable.closures=true"
+
     # shellcheck disable=SC2086
-    exec "$jdk/bin/java" $quiet --enable-native-access=ALL-UNNAMED $heap $jit \
+    exec "$jdk/bin/java" $quiet --enable-native-access=ALL-UNNAMED $heap $jit $unused \
         -Dlibrary.leveldbjni.path="$native" -Djava.library.path="$native" \
         $terminal ${cache:+"$cache"} ${ACTD_JAVA_OPTS-} -cp "${jars#:}" "$main" "$@"
 }

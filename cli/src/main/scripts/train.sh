@@ -14,6 +14,8 @@ rm -f "$dist"/*.aot "$dist"/*.jsa "$dist/aot-inputs"
 work=$(mktemp -d) || exit 0
 server=
 trap '[ -z "$server" ] || kill "$server" && wait "$server"; rm -rf "$work"' EXIT
+trap 'exit 130' INT TERM HUP
+aot_inputs "$dist" >"$work/inputs"
 
 # train NAME ARGUMENTS...
 train() {
@@ -26,19 +28,22 @@ train() {
     done
 }
 
-port=$((20000 + $$ % 20000))
+port=$((20000 + $$ % 12000))
 peer=http://127.0.0.1:$((port + 1))
-export ETCDCTL_ENDPOINTS=http://127.0.0.1:$port
-"$home/bin/actd" --data-dir "$work/member" --listen-client-urls "$ETCDCTL_ENDPOINTS" --advertise-client-urls "$ETCDCTL_ENDPOINTS" \
-    --listen-peer-urls "$peer" --initial-advertise-peer-urls "$peer" --initial-cluster "default=$peer" >/dev/null 2>&1 &
+name=training-$$
+export ETCDCTL_ENDPOINTS=http://127.0.0.1:$port ETCDCTL_COMMAND_TIMEOUT=2m
+"$home/bin/actd" --name "$name" --data-dir "$work/member" --listen-client-urls "$ETCDCTL_ENDPOINTS" --advertise-client-urls "$ETCDCTL_ENDPOINTS" \
+    --listen-peer-urls "$peer" --initial-advertise-peer-urls "$peer" --initial-cluster "$name=$peer" >/dev/null 2>&1 &
 server=$!
-if "$home/bin/actdctl" --dial-timeout 2m put greeting hello >/dev/null 2>&1; then
-    # JDK 25.0.3 crashes while it writes actdctl's cache if that includes linked lambdas.
-    (export JDK_AOT_VM_OPTIONS='-XX:+UnlockDiagnosticVMOptions -XX:-AOTInvokeDynamicLinking' && train actdctl get greeting)
+# Another server may have the port, and must not be written to.
+if "$home/bin/actdctl" --dial-timeout 2m member list 2>/dev/null | grep -q " $name,"; then
+    "$home/bin/actdctl" put greeting hello >/dev/null 2>&1
+    train actdctl get greeting
     "$home/bin/actdctl" snapshot save "$work/example.db" >/dev/null 2>&1
     train actdutl snapshot restore "$work/example.db" --data-dir "$work/restored"
 fi
 for tool in actdctl actdutl; do
     [ -s "$dist/$tool.aot" ] || [ -s "$dist/$tool.jsa" ] || echo "$tool: starting without an AOT cache: the training run failed" >&2
 done
-aot_inputs "$dist" >"$dist/aot-inputs"
+# Also after a failure, so that a checkout does not train at every command. The copy keeps the time at which the jars were listed.
+cp -p "$work/inputs" "$dist/aot-inputs"

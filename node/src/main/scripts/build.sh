@@ -97,3 +97,14 @@ ensure_trained() (
         printf '%5d s  %s\n' $(($(date +%s) - start)) "$step"
     done
 )
+
+# train_tools PROGRAM DIST: starts to create the AOT caches of actdctl and actdutl in the background, once for each build and JDK.
+# No command waits for them.
+train_tools() (
+    [ -z "${ACTD_NO_REBUILD-}" ] && [ -w "$home" ] && [ -w "$2" ] || exit
+    . "$home/node/src/main/scripts/lock.sh"
+    try_lock "$2/training.lock" && ! aot_cache_is_valid "$2" || exit
+    [ ! -t 2 ] || echo "$1: creating an AOT cache in the background, so that later commands start faster; ACTD_NO_REBUILD=1 skips this" >&2
+    unset ACTD_JAVA_OPTS
+    nice sh "$home/cli/src/main/scripts/train.sh" "$2" "$home" </dev/null >"$2/training.log" 2>&1 &
+)

@@ -10,11 +10,12 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When {@code bin/actd} creates the AOT cache and uses it, and which options it gives the JVM. */
+/** When the launchers create AOT caches and use them, and which options {@code bin/actd} gives the JVM. */
 class AotCacheTest {
     @TempDir
     Path dist;
@@ -96,6 +97,33 @@ class AotCacheTest {
         createCheckout(0);
         launches("export ACTD_NO_REBUILD=1 ACTD_JAVA_OPTS='" + options + "'; actd >options");
         assertTrue(Files.readString(dist.resolve("options")).contains(" -Xms128m "));
+    }
+
+    @Test
+    @Timeout(60)
+    void toolCommands_trainOnceInTheBackgroundAndThenUseTheCache() throws Exception {
+        createCheckout(0);
+        fakeJava("""
+                case $* in
+                *'member list') until [ -e member ] && [ -e resume ]; do sleep 0.05; done; echo "1, started, $(cat member), " ;;
+                *' --name '*) echo "$*" | sed 's/.* --name //; s/ .*//' >name; echo train >>launches; mv name member ;;
+                *AOTCacheOutput=*) for option; do case $option in *Output=*) echo cache >"${option#*=}" ;; esac; done ;;
+                *AOTCache=*version) echo cached >>launches ;;
+                *version) echo plain >>launches ;;
+                esac""");
+        shell("""
+        cd .. && cp -r --parents cli/src/main/scripts "$0" && cd "$0"
+        mkdir -p cli/target/tools && cp -r node/target/actd/lib cli/target/tools
+        """);
+        assertEquals("plain plain plain train cached cached", launches("""
+                ACTD_NO_REBUILD=1 actdctl version
+                [ ! -e cli/target/tools/training.lock ] || exit 1
+                output=$(actdctl version & actdutl version & wait)
+                until [ -e member ]; do sleep 0.05; done
+                sort -o launches launches && : >resume
+                (. node/src/main/scripts/lock.sh && lock cli/target/tools/training.lock waiting 2>/dev/null)
+                actdctl version && actdutl version
+                """));
     }
 
     /** An up-to-date checkout without a cache, whose JVM prints its arguments and records why it was started. */

@@ -47,6 +47,8 @@ class MacOsScriptsTest {
                 for dist in node/target/actd cli/target/tools; do
                     mkdir -p $dist/lib $dist/native && : >$dist/lib/a.jar && source_checksum >$dist/source-checksum
                 done
+                # Otherwise the tools would start a training run that outlives the test.
+                (. node/src/main/scripts/find-jdk.sh && aot_inputs cli/target/tools >cli/target/tools/aot-inputs)
                 echo BUILD SUCCESS
                 """);
     }

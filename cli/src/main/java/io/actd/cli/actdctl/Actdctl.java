@@ -27,7 +27,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -47,47 +46,47 @@ import picocli.CommandLine.Option;
 public final class Actdctl extends CommandGroup {
     private static final String VARIABLE_PREFIX = "ETCDCTL_";
 
-    /** Commands are created lazily, because reflecting over all of them would slow down startup. */
-    private static final Map<String, Supplier<Object>> COMMANDS = new LinkedHashMap<>();
+    /** Only the commands that the arguments name are registered, because reflecting over all of them would slow down startup. */
+    private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
     /** Commands that need every other command to be registered. */
     private static final Set<String> NEED_ALL_COMMANDS = Set.of("help", "completion", "man");
 
     static {
-        COMMANDS.put("get", GetCommand::new);
-        COMMANDS.put("put", PutCommand::new);
-        COMMANDS.put("del", DelCommand::new);
-        COMMANDS.put("txn", TxnCommand::new);
-        COMMANDS.put("watch", WatchCommand::new);
-        COMMANDS.put("compaction", CompactionCommand::new);
-        COMMANDS.put("history", HistoryCommand::new);
-        COMMANDS.put("diff", DiffCommand::new);
-        COMMANDS.put("changes", ChangesCommand::new);
-        COMMANDS.put("undo", UndoCommand::new);
-        COMMANDS.put("top", TopCommand::new);
-        COMMANDS.put("usage", UsageCommand::new);
-        COMMANDS.put("quota", QuotaCommands::new);
-        COMMANDS.put("lease", LeaseCommands::new);
-        COMMANDS.put("lock", LockCommand::new);
-        COMMANDS.put("elect", ElectCommand::new);
-        COMMANDS.put("service", ServiceCommands::new);
-        COMMANDS.put("doctor", DoctorCommand::new);
-        COMMANDS.put("cluster", ClusterCommands::new);
-        COMMANDS.put("member", MemberCommands::new);
-        COMMANDS.put("endpoint", EndpointCommands::new);
-        COMMANDS.put("move-leader", MoveLeaderCommand::new);
-        COMMANDS.put("alarm", AlarmCommands::new);
-        COMMANDS.put("defrag", DefragCommand::new);
-        COMMANDS.put("snapshot", SnapshotCommands::new);
-        COMMANDS.put("backup", BackupCommands::new);
-        COMMANDS.put("auth", AuthCommands::new);
-        COMMANDS.put("user", UserCommands::new);
-        COMMANDS.put("role", RoleCommands::new);
-        COMMANDS.put("version", VersionCommand::new);
-        COMMANDS.put("options", OptionsCommand::new);
-        COMMANDS.put("completion", CompletionCommand::new);
-        COMMANDS.put("help", HelpCommand::new);
-        COMMANDS.put("man", ManCommand::new);
+        COMMANDS.put("get", GetCommand.class);
+        COMMANDS.put("put", PutCommand.class);
+        COMMANDS.put("del", DelCommand.class);
+        COMMANDS.put("txn", TxnCommand.class);
+        COMMANDS.put("watch", WatchCommand.class);
+        COMMANDS.put("compaction", CompactionCommand.class);
+        COMMANDS.put("history", HistoryCommand.class);
+        COMMANDS.put("diff", DiffCommand.class);
+        COMMANDS.put("changes", ChangesCommand.class);
+        COMMANDS.put("undo", UndoCommand.class);
+        COMMANDS.put("top", TopCommand.class);
+        COMMANDS.put("usage", UsageCommand.class);
+        COMMANDS.put("quota", QuotaCommands.class);
+        COMMANDS.put("lease", LeaseCommands.class);
+        COMMANDS.put("lock", LockCommand.class);
+        COMMANDS.put("elect", ElectCommand.class);
+        COMMANDS.put("service", ServiceCommands.class);
+        COMMANDS.put("doctor", DoctorCommand.class);
+        COMMANDS.put("cluster", ClusterCommands.class);
+        COMMANDS.put("member", MemberCommands.class);
+        COMMANDS.put("endpoint", EndpointCommands.class);
+        COMMANDS.put("move-leader", MoveLeaderCommand.class);
+        COMMANDS.put("alarm", AlarmCommands.class);
+        COMMANDS.put("defrag", DefragCommand.class);
+        COMMANDS.put("snapshot", SnapshotCommands.class);
+        COMMANDS.put("backup", BackupCommands.class);
+        COMMANDS.put("auth", AuthCommands.class);
+        COMMANDS.put("user", UserCommands.class);
+        COMMANDS.put("role", RoleCommands.class);
+        COMMANDS.put("version", VersionCommand.class);
+        COMMANDS.put("options", OptionsCommand.class);
+        COMMANDS.put("completion", CompletionCommand.class);
+        COMMANDS.put("help", HelpCommand.class);
+        COMMANDS.put("man", ManCommand.class);
     }
 
     @Option(
@@ -188,7 +187,7 @@ public final class Actdctl extends CommandGroup {
         var wanted = Arrays.stream(args).filter(COMMANDS::containsKey).toList();
         boolean all = wanted.isEmpty() || wanted.stream().anyMatch(NEED_ALL_COMMANDS::contains);
         for (var name : all ? COMMANDS.keySet() : Set.copyOf(wanted)) {
-            line.addSubcommand(name, Objects.requireNonNull(COMMANDS.get(name)).get());
+            line.addSubcommand(name, Objects.requireNonNull(COMMANDS.get(name)));
         }
         line.setDefaultValueProvider(any -> any instanceof OptionSpec option
                         && option.scopeType() == INHERIT
