@@ -41,6 +41,12 @@ public final class Bench implements Callable<Integer> {
     private Optional<String> baseline = Optional.empty();
 
     @Option(
+            names = "--compare",
+            paramLabel = "LAUNCHER",
+            description = "compare with this earlier build on five rows of small requests, in about five minutes")
+    private Optional<String> earlierBuild = Optional.empty();
+
+    @Option(
             names = "--no-write",
             description =
                     "only print the results; implied by --baseline (except with --sizes), --flag, --tls, and other than 1 or 3 members")
@@ -167,6 +173,12 @@ public final class Bench implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (earlierBuild.isPresent()) {
+            baseline = earlierBuild;
+            members = 3;
+            only = Pattern.compile("(1 000 in flight|1 client), leader|Put, 100 in flight");
+            warmUpOption = warmUpOption.or(() -> Optional.of(15));
+        }
         if (!List.of("actd", other()).containsAll(servers)) {
             System.err.println("--servers selects from actd and " + other());
             return 2;
