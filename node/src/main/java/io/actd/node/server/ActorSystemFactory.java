@@ -37,11 +37,12 @@ record ActorSystemFactory(
 
     private static final String DEFAULT_PEER_URL = "http://localhost:2380";
 
-    /** Gossip needs few threads, and only the timer resolution of {@code pekko.cluster.scheduler}. */
+    /** Gossip needs few threads. */
     private static final Config CLUSTER_THREADS = ConfigFactory.parseMap(Map.of(
-            "pekko.actor.default-dispatcher.thread-pool-executor.fixed-pool-size", 2,
-            "pekko.stream.materializer.dispatcher", "pekko.actor.default-dispatcher",
-            "pekko.scheduler.tick-duration", "33 ms"));
+            "pekko.actor.default-dispatcher.thread-pool-executor.fixed-pool-size",
+            2,
+            "pekko.stream.materializer.dispatcher",
+            "pekko.actor.default-dispatcher"));
 
     /** Returns the member's Pekko Cluster, which has not started. */
     PekkoCluster cluster() {

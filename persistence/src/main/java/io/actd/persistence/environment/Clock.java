@@ -19,8 +19,8 @@ public interface Clock {
     long epochMillis();
 
     /**
-     * Runs a task after a delay, less than a millisecond late on an idle host. Meant for delays that are too short for
-     * the actor system's timers, whose resolution is 10 ms. The task must be short and may run on any thread.
+     * Runs a task after a delay, less than a millisecond late on an idle host. Meant for code outside the actors, and for delays
+     * below 10 ms, which not every actor system's timers can measure. The task must be short and may run on any thread.
      */
     void schedule(Duration delay, Runnable task);
 
