@@ -213,6 +213,7 @@ final class MemberActors {
                 watchHub,
                 lessor,
                 flusher,
+                config.flushInterval(),
                 dependencies.environment(),
                 dependencies.metrics(),
                 facade.listener());

@@ -453,6 +453,7 @@ final class MemberFacade implements MemberApi {
     @Override
     public void afterFlush(Runnable whenDone) {
         actors().flusher().tell(new StoreFlusher.AfterFlush(state().appliedIndex(), whenDone));
+        actors().raftNode().tell(RaftNode.FlushStore.INSTANCE);
     }
 
     @Override

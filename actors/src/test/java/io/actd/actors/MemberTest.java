@@ -30,6 +30,7 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.Member;
@@ -65,6 +66,7 @@ class MemberTest {
     private final Failpoints failpoints = new Failpoints();
     private Disk disk = new SystemDisk();
     private long diskReserveBytes;
+    private Duration flushInterval = Duration.ofMillis(100);
     private final List<ActorSystem<?>> systems = new ArrayList<>();
 
     @AfterEach
@@ -88,6 +90,7 @@ class MemberTest {
                 .snapshotCount(1000)
                 .catchupEntries(500)
                 .diskReserveBytes(diskReserveBytes)
+                .flushInterval(flushInterval)
                 .build();
         var environment = new Environment(Clock.system(), disk, new Random(7), failpoints);
         var ready = new CompletableFuture<MemberApi>();
@@ -222,6 +225,24 @@ class MemberTest {
         asked.complete(null);
         first.get(60, TimeUnit.SECONDS);
         second.get(60, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void snapshotsAndCompactions_doNotWaitForTheFlushInterval() throws Exception {
+        flushInterval = Duration.ofDays(1);
+        var api = start(StorageSettings.DEFAULT).api();
+        put(api, "k", "1").get(60, TimeUnit.SECONDS);
+        var flushed = new CompletableFuture<Void>();
+        api.afterFlush(() -> flushed.complete(null));
+        flushed.get(60, TimeUnit.SECONDS);
+
+        put(api, "k", "2").get(60, TimeUnit.SECONDS);
+        var compaction = InternalRaftRequest.newBuilder()
+                .setCompaction(CompactionRequest.newBuilder().setRevision(3));
+        var compacted = new CompletableFuture<Void>();
+        api.propose(api.internalCommand(compaction), outcome -> api.afterCompaction(() -> compacted.complete(null)));
+        compacted.get(60, TimeUnit.SECONDS);
+        assertEquals(1, api.state().store().recordCount());
     }
 
     @Test

@@ -16,7 +16,6 @@ import io.actd.raft.invariant.Invariant;
 import io.actd.statemachine.ApplyResult;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.lease.LeaseChange;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,12 +32,11 @@ import org.jspecify.annotations.Nullable;
  * Applies committed entries in order, publishes their events and responds to the waiting clients.
  *
  * <p>Only the {@code RaftNode} sends to it. The proposal limit also bounds the entries queued here. Applied records
- * accumulate in the store's write buffer, which the {@link StoreFlusher} writes to disk every {@link #FLUSH_INTERVAL},
- * or sooner if it exceeds {@link #FLUSH_BYTES}. Applying pauses while a slow disk keeps {@link LogMemory#UNFLUSHED} exhausted.
+ * accumulate in the store's write buffer, which the {@link StoreFlusher} writes to disk after the flush interval,
+ * or sooner if it exceeds {@link #FLUSH_BYTES} or something waits for it. Applying pauses while a slow disk keeps {@link LogMemory#UNFLUSHED} exhausted.
  * A failure stops the member.
  */
 public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
-    static final Duration FLUSH_INTERVAL = Duration.ofMillis(100);
 
     /**
      * Small enough that buffered records are released before the garbage collector promotes them to the old generation.
@@ -80,7 +78,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         INSTANCE
     }
 
-    private enum FlushTick implements Command {
+    /** Flushes the entries that are applied so far. */
+    public enum FlushDue implements Command {
         INSTANCE
     }
 
@@ -102,6 +101,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
     private final ApplierDependencies dependencies;
     private final ActorRef<Report> owner;
+    private final TimerScheduler<Command> timers;
     private final StateMachine state;
     private final PendingResponses pending;
     private final Clock clock;
@@ -120,6 +120,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     private long term;
 
     private boolean flushInProgress;
+    private boolean flushDue;
+    private boolean timerRunning;
 
     private Applier(
             ActorContext<Command> context,
@@ -130,6 +132,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         context.setLoggerName(Applier.class); // otherwise Pekko names the logger after the timer
         this.dependencies = dependencies;
         this.owner = owner;
+        this.timers = timers;
         this.state = dependencies.state();
         this.pending = dependencies.pending();
         this.clock = dependencies.environment().clock();
@@ -140,7 +143,6 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         this.flusher = dependencies.flusher();
         this.flushed = context.messageAdapter(StoreFlusher.Flushed.class, done -> new StoreFlushed(done.snapshot()));
         context.watchWith(flusher, FlusherTerminated.INSTANCE);
-        timers.startTimerWithFixedDelay(FlushTick.INSTANCE, FLUSH_INTERVAL);
     }
 
     /** Creates the applier, which continues from the state machine's applied index and reports to {@code owner}. */
@@ -162,7 +164,11 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             case Replace replace -> onReplace(replace.snapshot());
             case ReadAt read -> onReadAt(read);
             case StoreFlushed flushed -> onStoreFlushed(flushed);
-            case FlushTick tick -> flush();
+            case FlushDue due -> {
+                timerRunning = false;
+                flushDue = true;
+                flushIfDue();
+            }
             case FlusherTerminated terminated -> throw new IllegalStateException("store flusher terminated");
         }
         return this;
@@ -180,7 +186,9 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         while (!committed.isEmpty() && !isBufferFull() && state.runIfWritable(this::applyBatch)) {
             releaseReads();
             recordMemory();
-            if (unflushed.usedBytes() > FLUSH_BYTES) flush();
+            flushIfDue();
+            if (!timerRunning) timers.startSingleTimer(FlushDue.INSTANCE, dependencies.flushInterval());
+            timerRunning = true;
         }
     }
 
@@ -223,6 +231,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             if (applied.compacted()) flusher.tell(StoreFlusher.CompactionAccepted.INSTANCE);
             // The Raft core waits for every conf change, even one that had no effect (thesis §4.1).
             if (entry.type() == Entry.Type.CONF_CHANGE) changed = state.membership();
+            // A compaction begins after the next flush, and a new member needs a snapshot that lists it.
+            flushDue |= applied.compacted() || changed != null;
         }
         if (changed != null) membership = changed;
         if (!events.isEmpty()) dependencies.watchHub().tell(new WatchHub.Published(events));
@@ -333,12 +343,13 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         flushInProgress = false;
         recordMemory();
         owner.tell(new StoreDurable(flushed.snapshot()));
-        if (unflushed.usedBytes() > FLUSH_BYTES) flush();
+        flushIfDue();
         applyCommitted();
     }
 
-    private void flush() {
-        if (flushInProgress) return;
+    private void flushIfDue() {
+        if (flushInProgress || (!flushDue && unflushed.usedBytes() <= FLUSH_BYTES)) return;
+        flushDue = false;
         var batch = state.beginFlush();
         if (batch == null) return;
         flushInProgress = true;

@@ -6,6 +6,7 @@ import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.environment.Environment;
 import io.actd.statemachine.StateMachine;
+import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -14,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param state the state machine, which only the applier modifies
  * @param pending the local requests that wait for their entries
  * @param readExecutor runs reads whose index is applied
+ * @param flushInterval see {@code MemberConfig}
  */
 public record ApplierDependencies(
         StateMachine state,
@@ -22,6 +24,7 @@ public record ApplierDependencies(
         ActorRef<WatchHub.Command> watchHub,
         ActorRef<Lessor.Command> lessor,
         ActorRef<StoreFlusher.Command> flusher,
+        Duration flushInterval,
         Environment environment,
         MemberMetrics metrics,
         MemberListener listener) {}

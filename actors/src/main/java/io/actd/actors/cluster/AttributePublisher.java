@@ -57,6 +57,7 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
     /** Ticks for which a new leader waits for peer versions that it does not know yet. */
     private static final int VERSION_WAIT_TICKS = TICKS_PER_ELECTION_TIMEOUT;
 
+    private final TimerScheduler<Command> timers;
     private final MemberApi member;
 
     private final MemberConfig config;
@@ -86,7 +87,8 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
 
         this.config = config;
         this.onPublished = onPublished;
-        timers.startTimerWithFixedDelay(Tick.INSTANCE, config.electionTimeout().dividedBy(TICKS_PER_ELECTION_TIMEOUT));
+        this.timers = timers;
+        scheduleTick();
         advance();
     }
 
@@ -108,6 +110,7 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
                 if (publishing && ++ticksSinceAttempt >= TICKS_PER_ELECTION_TIMEOUT) publishing = false;
                 if (promoting && ++ticksSincePromotion >= TICKS_PER_ELECTION_TIMEOUT) promoting = false;
                 advance();
+                scheduleTick();
             }
             case Published result -> onPublished(result);
             case Promoted result -> {
@@ -117,6 +120,13 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
             case VersionSet result -> onVersionSet(result);
         }
         return this;
+    }
+
+    /** After the start, only an upgrade of the other members can bring new work. */
+    private void scheduleTick() {
+        boolean started = notified && member.state().members().version() != null;
+        timers.startSingleTimer(
+                Tick.INSTANCE, config.electionTimeout().dividedBy(started ? 1 : TICKS_PER_ELECTION_TIMEOUT));
     }
 
     private void advance() {

@@ -26,6 +26,7 @@ import io.actd.protocol.api.MemberListResponse;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.api.MoveLeaderResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -118,6 +119,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     }
 
     private final ActorRef<Command> self;
+    private final TimerScheduler<Command> timers;
     private final MemberApi member;
     private final BiConsumer<Long, ResponseCallback> promoter;
     private final ActorRef<Lessor.Command> lessor;
@@ -141,6 +143,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
             Clock clock) {
         super(context);
         this.self = context.getSelf();
+        this.timers = timers;
         this.member = member;
         this.promoter = promoter;
         this.lessor = lessor;
@@ -151,7 +154,6 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
         this.requestTimeoutNanos = config.requestTimeout().toNanos();
         // Starts from a fresh ID, so that a late response to the previous process matches no request.
         this.lastRequestId = member.nextRequestId();
-        timers.startTimerWithFixedDelay(Tick.INSTANCE, config.electionTimeout().dividedBy(2));
     }
 
     /** Creates the behavior. On the leader, it calls {@code promoter} with the ID of a learner to promote. */
@@ -233,6 +235,8 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     private long register(PendingRequest call) {
         call.sentTo = 0;
         pending.put(++lastRequestId, call);
+        if (!timers.isTimerActive(Tick.INSTANCE))
+            timers.startTimerWithFixedDelay(Tick.INSTANCE, Duration.ofNanos(resendNanos / 2));
         return lastRequestId;
     }
 
@@ -304,6 +308,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     }
 
     private void onTick() {
+        if (pending.isEmpty()) timers.cancel(Tick.INSTANCE);
         long now = clock.nanoTime();
         for (long id : List.copyOf(pending.keySet())) {
             var call = pending.get(id);

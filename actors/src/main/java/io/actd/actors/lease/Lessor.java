@@ -8,6 +8,7 @@ import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.statemachine.lease.LeaseChange;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,6 +106,8 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     private static final int CHECKPOINTS_PER_TICK = 500;
 
+    private final TimerScheduler<Command> timers;
+    private final Duration tick;
     private final ReadApi member;
     private final MemberMetrics metrics;
     private final LeaseProposer proposer;
@@ -123,21 +127,21 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
      */
     public static Behavior<Command> create(
             ProposalApi log, ReadApi member, LessorSettings settings, Clock clock, MemberMetrics metrics) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            // Fixed delay: after a process pause one tick is enough.
-            timers.startTimerWithFixedDelay(Tick.INSTANCE, settings.tick());
-            return new Lessor(context, log, member, settings, clock, metrics);
-        }));
+        return Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new Lessor(context, timers, log, member, settings, clock, metrics)));
     }
 
     private Lessor(
             ActorContext<Command> context,
+            TimerScheduler<Command> timers,
             ProposalApi log,
             ReadApi member,
             LessorSettings settings,
             Clock clock,
             MemberMetrics metrics) {
         super(context);
+        this.timers = timers;
+        this.tick = settings.tick();
         this.member = member;
         this.metrics = metrics;
 
@@ -147,6 +151,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         this.requests = new LeaseRequestHandler(member, leadership, proposer, revoker, metrics);
         this.lists = new LeaseListBatcher(leadership, new LeaseListings(member), context.getSelf());
         leadership.recover();
+        startTicks();
     }
 
     @Override
@@ -160,7 +165,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
                 case TimeToLive request -> whenLeading(request, () -> requests.onTimeToLive(request));
                 case ListLeases request -> lists.add(request.reply());
                 case Listed listed -> lists.onListed();
-                case Tick tick -> onTick();
+                case Tick due -> onTick();
                 case LeadershipChecked checked -> onLeadershipChecked(checked);
                 case KeepAliveChecked checked -> requests.onKeepAliveChecked(checked);
                 case TimeToLiveChecked checked -> requests.onTimeToLiveChecked(checked);
@@ -220,6 +225,12 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         if (leadership.term() == term) return;
         if (leadership.isLeader()) onDemoted();
         leadership.promote(term);
+        startTicks();
+    }
+
+    /** The first tick on a follower stops them again. The delay is fixed, because after a process pause one tick is enough. */
+    private void startTicks() {
+        if (!timers.isTimerActive(Tick.INSTANCE)) timers.startTimerWithFixedDelay(Tick.INSTANCE, tick);
     }
 
     private void onDemoted() {
@@ -237,6 +248,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
             return;
         }
         leadership.detectStall();
+        if (!leadership.isLeader()) startTicks();
         if (leadership.isConfirmed()) action.run();
         else if (parked.size() < MAX_WAITING) parked.add(request);
         else request.reject(EtcdError.TOO_MANY_REQUESTS);
@@ -244,8 +256,10 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     private void onTick() {
         if (!leadership.isLeader()) {
+            if (member.status().isLeader()) return;
             // The promotion that these requests waited for did not come.
-            if (!member.status().isLeader()) rejectParked(EtcdError.LEADER_CHANGED);
+            rejectParked(EtcdError.LEADER_CHANGED);
+            timers.cancel(Tick.INSTANCE);
             return;
         }
         leadership.detectStall();

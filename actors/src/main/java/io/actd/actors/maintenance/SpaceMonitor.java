@@ -58,6 +58,11 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
     /** Short enough that a fast disk writes only a fraction of the default reserve meanwhile. */
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
+    /** The interval while there is no shortage, and the disks have {@link #AMPLE_BYTES} above the reserve. */
+    private static final Duration LONG_INTERVAL = Duration.ofSeconds(1);
+
+    private static final long AMPLE_BYTES = 4L << 30;
+
     /** The member exits if LevelDB cannot write its tables, which need up to half of this. */
     private static final long MIN_RESERVE_BYTES = 128L << 20;
 
@@ -77,6 +82,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
     public static final SupervisorStrategy ON_FAILURE =
             SupervisorStrategy.restartWithBackoff(INTERVAL, Duration.ofMinutes(1), 0);
 
+    private final TimerScheduler<Command> timers;
     private final MemberApi member;
     private final Disk disk;
     private final List<Path> directories;
@@ -102,7 +108,8 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
         this.directories = config.diskReserveBytes() > 0 ? List.of(config.dataDir(), config.walDir()) : List.of();
         this.reserveBytes = reserveBytes(config);
         this.quotaBytes = config.quotaBytes();
-        timers.startTimerWithFixedDelay(Tick.INSTANCE, INTERVAL);
+        this.timers = timers;
+        timers.startSingleTimer(Tick.INSTANCE, INTERVAL);
     }
 
     /**
@@ -144,6 +151,11 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
         if (wasLow && !lowOnSpace) {
             getContext().getLog().info("free disk space is above the reserve again");
         }
+        boolean ample = leastUsable - reserveBytes >= AMPLE_BYTES
+                && heapHasRoom()
+                && quotaHasRoom()
+                && !member.state().alarms().any(AlarmType.NOSPACE);
+        timers.startSingleTimer(Tick.INSTANCE, ample ? LONG_INTERVAL : INTERVAL);
         boolean disksHaveRoom = leastUsable - reserveBytes >= reserveBytes / SPARE_DIVISOR;
         if (member.isReplica()) {
             report(findShortage(leastUsable, disksHaveRoom));

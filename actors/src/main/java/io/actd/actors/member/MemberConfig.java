@@ -30,6 +30,7 @@ import java.util.List;
  * @param maxRequestBytes size of the largest replicated command
  * @param watchProgressInterval interval of progress notifications (spec W-21)
  * @param leaseCheckpointInterval how often the remaining TTL of long leases is replicated (spec L-7); zero disables it
+ * @param flushInterval the longest time for which applied records stay only in the write buffer and in the WAL
  * @param compactionBatchLimit records deleted per compaction batch
  * @param compactionPause pause between compaction batches
  * @param serverVersion this member's version in {@code ServerVersion} format; the cluster version derives from it
@@ -53,6 +54,7 @@ public record MemberConfig(
         int maxRequestBytes,
         Duration watchProgressInterval,
         Duration leaseCheckpointInterval,
+        Duration flushInterval,
         int compactionBatchLimit,
         Duration compactionPause,
         AutoCompaction autoCompaction,
@@ -137,6 +139,7 @@ public record MemberConfig(
                 maxRequestBytes,
                 watchProgressInterval,
                 leaseCheckpointInterval,
+                flushInterval,
                 compactionBatchLimit,
                 compactionPause,
                 autoCompaction,
@@ -165,6 +168,7 @@ public record MemberConfig(
         private int maxRequestBytes = 1536 << 10;
         private Duration watchProgressInterval = Duration.ofMinutes(10);
         private Duration leaseCheckpointInterval = Duration.ofMinutes(5);
+        private Duration flushInterval = Duration.ofMillis(100);
         private int compactionBatchLimit = 10_000;
         private Duration compactionPause = Duration.ofMillis(10);
         private AutoCompaction autoCompaction = AutoCompaction.Off.INSTANCE;
@@ -282,6 +286,12 @@ public record MemberConfig(
             return this;
         }
 
+        /** Defaults to 100 ms. */
+        public Builder flushInterval(Duration value) {
+            flushInterval = value;
+            return this;
+        }
+
         /** Off by default. */
         public Builder autoCompaction(AutoCompaction value) {
             autoCompaction = value;
@@ -327,6 +337,7 @@ public record MemberConfig(
                     maxRequestBytes,
                     watchProgressInterval,
                     leaseCheckpointInterval,
+                    flushInterval,
                     compactionBatchLimit,
                     compactionPause,
                     autoCompaction,

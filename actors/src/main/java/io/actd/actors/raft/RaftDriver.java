@@ -123,6 +123,7 @@ final class RaftDriver {
             case RaftNode.SnapshotAcknowledged acknowledged -> effects.senders.onAck(acknowledged.ack());
             case RaftNode.SendSnapshot send -> onSendSnapshot(send.peer());
             case RaftNode.ReplaceStore replace -> applier.tell(new Applier.Replace(replace.snapshot()));
+            case RaftNode.FlushStore flush -> applier.tell(Applier.FlushDue.INSTANCE);
             case RaftNode.CommitNotificationDue due -> effects.notifier.sendDue();
             case RaftNode.Tick tick -> onTick();
         }

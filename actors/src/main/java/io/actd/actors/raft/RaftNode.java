@@ -118,6 +118,11 @@ public final class RaftNode extends RoleBehavior {
         INSTANCE
     }
 
+    /** Makes the applier flush the store without waiting for the flush interval. */
+    public enum FlushStore implements Shared {
+        INSTANCE
+    }
+
     enum Tick implements Shared {
         INSTANCE
     }

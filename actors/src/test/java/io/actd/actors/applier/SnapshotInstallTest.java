@@ -101,6 +101,7 @@ class SnapshotInstallTest {
                         hub.ref(),
                         lessor.ref(),
                         flusher,
+                        Duration.ofMillis(100),
                         environment,
                         MemberMetrics.NONE,
                         event -> {}),

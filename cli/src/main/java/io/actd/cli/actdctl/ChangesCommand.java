@@ -5,6 +5,7 @@ import io.actd.protocol.extension.Change;
 import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.mvcc.Event;
+import io.actd.statemachine.kv.Range;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,7 @@ package io.actd.cli.actdctl;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.KVGrpc;
+import io.actd.statemachine.kv.Range;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

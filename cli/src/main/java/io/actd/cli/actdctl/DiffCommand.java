@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.actd.cli.common.PointInTime;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.statemachine.kv.Range;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -26,6 +26,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,7 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
     static final int ROUNDS_PER_ELECTION_TIMEOUT = 4;
 
     private final ActorRef<Command> self;
+    private final TimerScheduler<Command> timers;
     private final MemberApi member;
     private final Duration electionTimeout;
 
@@ -79,7 +81,11 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
     private @Nullable Long transferFailedNanos;
 
     private MembershipManager(
-            ActorContext<Command> context, MemberApi member, Duration electionTimeout, ManagedController controller) {
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            MemberApi member,
+            Duration electionTimeout,
+            ManagedController controller) {
         super(context);
         context.setLoggerName(MembershipManager.class); // otherwise the logger is named after the timer scheduler
         this.self = context.getSelf();
@@ -88,24 +94,33 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
         this.flags = controller.flags();
         this.clock = member.state().current().clock();
         this.reporter = new EventReporter(controller.onEvent(), clock.epochMillis());
+        this.timers = timers;
+        scheduleTick();
     }
 
     static Behavior<Command> create(MemberApi member, Duration electionTimeout, ManagedController controller) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            timers.startTimerWithFixedDelay(Tick.INSTANCE, electionTimeout.dividedBy(ROUNDS_PER_ELECTION_TIMEOUT));
-            return new MembershipManager(context, member, electionTimeout, controller);
-        }));
+        return Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new MembershipManager(context, timers, member, electionTimeout, controller)));
     }
 
     @Override
     public Behavior<Command> onMessage(Command command) {
         switch (command) {
-            case Tick tick -> poll();
+            case Tick tick -> {
+                poll();
+                scheduleTick();
+            }
             case ReachabilityChanged changed -> poll();
             case Polled polled -> onPolled(polled);
             case Completed completed -> onCompleted(completed);
         }
         return this;
+    }
+
+    /** With manual membership, a tick only checks whether the cluster has become managed. */
+    private void scheduleTick() {
+        boolean manual = flags == null && !ManagedTable.of(member).get().hasSettings();
+        timers.startSingleTimer(Tick.INSTANCE, electionTimeout.dividedBy(manual ? 1 : ROUNDS_PER_ELECTION_TIMEOUT));
     }
 
     private void poll() {

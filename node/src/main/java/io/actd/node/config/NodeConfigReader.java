@@ -33,6 +33,7 @@ record NodeConfigReader(FlagValues flags) {
     private static final long DEFAULT_CATCHUP_ENTRIES = 5_000;
     private static final Duration DEFAULT_SLOW_REQUEST = Duration.ofMillis(300);
     private static final int DEFAULT_COMPACTION_BATCH_LIMIT = 10_000;
+    private static final Duration DEFAULT_FLUSH_INTERVAL = Duration.ofSeconds(1);
     private static final Duration DEFAULT_COMPACTION_PAUSE = Duration.ofMillis(10);
     private static final Duration LEASE_CHECKPOINT_INTERVAL = Duration.ofMinutes(5);
     private static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
@@ -85,6 +86,7 @@ record NodeConfigReader(FlagValues flags) {
                 .watchProgressInterval(
                         orDefault(flags.duration("watch-progress-notify-interval"), DEFAULT_PROGRESS_INTERVAL))
                 .leaseCheckpointInterval(checkpoints ? LEASE_CHECKPOINT_INTERVAL : Duration.ZERO)
+                .flushInterval(orDefault(flags.duration("backend-batch-interval"), DEFAULT_FLUSH_INTERVAL))
                 .compactionBatchLimit(batchLimit <= 0 ? DEFAULT_COMPACTION_BATCH_LIMIT : clamp(batchLimit))
                 .compactionPause(orDefault(flags.duration("compaction-sleep-interval"), DEFAULT_COMPACTION_PAUSE))
                 .autoCompaction(CompactionRetention.of(flags))
