@@ -14,6 +14,7 @@
     <!-- ConsumerIT runs this Maven again. -->
     <test.module.args>
       -Dactd.version=${project.version}
+      -Drocksdb.version=${rocksdb.version}
       "-Dconsumer.jvm.options=-XX:+IgnoreUnrecognizedVMOptions -XX:+UseSerialGC ${test.startup.args} ${test.jit.args}"
       "-Dconsumer.maven.home=${maven.home}"
       "-Dconsumer.maven.repository=${settings.localRepository}"

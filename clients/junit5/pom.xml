@@ -36,8 +36,9 @@
             <configuration>
               <executable>sh</executable>
               <arguments>
-                <argument>-ec</argument>
-                <argument>to=target/classes/META-INF/actd-server; rm -rf $to; mkdir -p $to; cp ../../node/target/actd/lib/*.jar $to; cd $to; ls *.jar &gt; index</argument>
+                <argument>src/main/scripts/bundle-server.sh</argument>
+                <argument>${java.home}/bin/jar</argument>
+                <argument>${project.build.outputTimestamp}</argument>
               </arguments>
             </configuration>
           </execution>

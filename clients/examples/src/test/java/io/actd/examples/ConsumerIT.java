@@ -120,6 +120,12 @@ class ConsumerIT {
     }
 
     @Test
+    void junit5Dependency_downloadsAtMost110Megabytes() throws IOException {
+        long bytes = projects.jarBytes("junit5");
+        assertTrue(bytes <= 110_000_000, bytes + " bytes in " + projects.jars("junit5"));
+    }
+
+    @Test
     void pekkoExamples_joinAClusterAndKeepState(ActdCluster cluster) throws Exception {
         var output = projects.runMain("pekko", "-Dendpoints=" + cluster.endpoints());
         assertTrue(output.contains("order/1 is open"), output);

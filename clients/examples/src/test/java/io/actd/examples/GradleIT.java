@@ -30,8 +30,10 @@ class GradleIT {
         projects.write("settings.gradle", "include('junit5', 'embedded')");
         projects.write("gradle.properties", "org.gradle.jvmargs=-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
         projects.write("junit5/src/test/java/OrdersTest.java", template("Junit5", take(examples, "@ActdTest")));
-        // x86_64 is the name of this architecture on macOS.
-        projects.write("junit5/build.gradle", documented + """
+        // x86_64 is the name of this architecture on macOS. With it, the members need a library that actd-junit5 lacks.
+        var rocksDb = "dependencies { testRuntimeOnly('org.rocksdb:rocksdbjni:%s') }\n"
+                .formatted(System.getProperty("rocksdb.version"));
+        projects.write("junit5/build.gradle", documented + rocksDb + """
                 tasks.test {
                     jvmArgs('-XX:TieredStopAtLevel=1', '-Dos.arch=x86_64')
                     testLogging { events('passed', 'failed'); exceptionFormat = 'full' }

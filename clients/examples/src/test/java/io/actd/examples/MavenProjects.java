@@ -166,6 +166,15 @@ final class MavenProjects {
                 .toList();
     }
 
+    /** The total size of the jars that Maven has resolved for a project, except those of JUnit. */
+    long jarBytes(String name) throws IOException {
+        return Stream.of(classPath(name).split(File.pathSeparator))
+                .map(File::new)
+                .filter(jar -> !jar.getName().startsWith("junit-"))
+                .mapToLong(File::length)
+                .sum();
+    }
+
     private String classPath(String name) throws IOException {
         return Files.readString(dir.resolve(name).resolve("target/classpath"));
     }

@@ -35,7 +35,7 @@ final class ServerLauncher implements AutoCloseable {
     /** @param dir directory for the unpacked jars */
     ServerLauncher(Path dir) throws IOException {
         var urls = new ArrayList<URL>();
-        for (var jar : jars(dir)) urls.add(jar.toUri().toURL());
+        for (var jar : jars(dir)) urls.add(preferCompleteJar(jar));
         urls.add(ServerLauncher.class.getProtectionDomain().getCodeSource().getLocation());
         classes = new URLClassLoader("actd", urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
             /** Hides manifests. Pekko reads them to compare versions, which takes long and is not needed for these jars. */
@@ -44,6 +44,22 @@ final class ServerLauncher implements AutoCloseable {
                 return name.equals(JarFile.MANIFEST_NAME) ? Collections.emptyEnumeration() : super.findResources(name);
             }
         };
+    }
+
+    /**
+     * The bundled jar of RocksDB has native libraries for only some platforms. If the test's class path has the complete jar of the
+     * same version, this returns that one. For any other jar, it returns the argument.
+     */
+    private static URL preferCompleteJar(Path bundled) throws IOException {
+        var name = bundled.getFileName().toString();
+        if (name.startsWith("rocksdbjni-")) {
+            var loader = ServerLauncher.class.getClassLoader();
+            for (var found : Collections.list(loader.getResources("org/rocksdb/RocksDB.class"))) {
+                if (found.openConnection() instanceof JarURLConnection jar
+                        && jar.getJarFileURL().getPath().endsWith("/" + name)) return jar.getJarFileURL();
+            }
+        }
+        return bundled.toUri().toURL();
     }
 
     private List<Path> jars(Path dir) throws IOException {

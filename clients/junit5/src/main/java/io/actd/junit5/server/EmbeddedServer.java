@@ -12,6 +12,7 @@ import io.actd.node.server.NodeExit;
 import io.actd.node.server.StartupException;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.Platform;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.rocksdb.util.Environment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +49,7 @@ public final class EmbeddedServer {
             if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context)
                 context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.valueOf(log));
         }
+        checkStorageEngine();
         node = Node.start(NodeConfig.parse(flags), new Failpoints(), new HostProcess() {
             @Override
             public Clock clock() {
@@ -61,6 +64,17 @@ public final class EmbeddedServer {
             @Override
             public void onExit(NodeExit exit, String reason) {}
         });
+    }
+
+    /** RocksDB's own error does not say what to do, and makes the next member wait for the library. */
+    private void checkStorageEngine() throws StartupException {
+        if (Platform.isGlibcOnAmd64()) return;
+        var library = Environment.getJniLibraryFileName("rocksdb");
+        if (getClass().getClassLoader().getResource(library) != null) return;
+        var jar = Environment.class.getProtectionDomain().getCodeSource().getLocation();
+        throw new StartupException("actd-junit5 does not contain " + library
+                + ", which this platform needs; add the test" + " dependency org.rocksdb:rocksdbjni:"
+                + jar.getPath().replaceAll(".*rocksdbjni-|\\.jar$", ""));
     }
 
     /** The URL for clients. */
