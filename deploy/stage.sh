@@ -32,5 +32,5 @@ for tool in actdctl actdutl; do
 done
 {
     printf '.TH ACTD 1\n.SH NAME\nactd \\- a strongly consistent key\\-value store\n.SH SYNOPSIS\n.nf\n'
-    "$top/bin/actd" --help 2>&1 | sed "s/\\\\/\\\\e/g; s/-/\\\\-/g; s/^[.']/\\\\\&&/"
+    "$top/bin/actd" --help-all | sed "s/\\\\/\\\\e/g; s/-/\\\\-/g; s/^[.']/\\\\\&&/"
 } >"$top/share/man/man1/actd.1"

@@ -3,6 +3,7 @@ package io.actd.node;
 import io.actd.node.config.ConfigValidator;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
+import io.actd.node.discovery.DiscoveryException;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.ConfigFile;
@@ -27,6 +28,7 @@ import java.security.Security;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -67,9 +69,10 @@ public final class Main {
 
     /** Does everything {@link #main} does except exit. Returns the exit status, or {@link #RUNNING}. */
     static int run(List<String> args, Map<String, String> environment, PrintStream out, PrintStream err) {
-        Logging.initialize();
+        boolean terminal = isLogForTerminal(args, environment);
+        Logging.initialize(terminal ? LogSettings.TERMINAL : LogSettings.DEFAULT);
         try {
-            return start(args, environment, out, err);
+            return start(args, environment, terminal, out);
         } catch (UsageException e) {
             err.println(e.getMessage());
             err.print(HelpText.USAGE);
@@ -88,7 +91,7 @@ public final class Main {
             log().atError()
                     .addMarker(LogLevels.FATAL)
                     .addKeyValue("error", e.getMessage())
-                    .log("discovery failed");
+                    .log(e.getCause() instanceof DiscoveryException ? "discovery failed" : "failed to start member");
             Logging.printExitReason(err, Level.ERROR, String.valueOf(e.getMessage()));
         } catch (RuntimeException | Error e) {
             // Threads that have already started would keep the process alive without a member.
@@ -98,7 +101,19 @@ public final class Main {
         return CANNOT_START;
     }
 
-    private static int start(List<String> args, Map<String, String> environment, PrintStream out, PrintStream err)
+    /**
+     * Java cannot tell whether stderr is a terminal, so {@code bin/actd} sets a variable. This looks at the unparsed flags,
+     * because parsing them already logs.
+     */
+    private static boolean isLogForTerminal(List<String> args, Map<String, String> environment) {
+        Predicate<String> isSet =
+                variable -> !environment.getOrDefault(variable, "").isEmpty();
+        return isSet.test("ACTD_TERMINAL")
+                && !LogSettings.isConfigured(flag -> isSet.test(EnvironmentVariables.variable(flag))
+                        || args.stream().anyMatch(arg -> arg.matches("--?" + flag + "(=.*)?")));
+    }
+
+    private static int start(List<String> args, Map<String, String> environment, boolean terminal, PrintStream out)
             throws UsageException, ConfigException, ShadowedVariableException, StartupException {
         if (!args.isEmpty()
                 && (args.getFirst().equals("gateway") || args.getFirst().equals("grpc-proxy"))) {
@@ -110,14 +125,12 @@ public final class Main {
             out.print(Version.text());
             return 0;
         }
-        if (commandLine.bool("help") || commandLine.bool("h")) {
-            err.print(HelpText.USAGE);
-            Logging.flush();
-            out.print(HelpText.flags(table));
+        if (commandLine.bool("help") || commandLine.bool("h") || commandLine.bool("help-all")) {
+            out.print(commandLine.bool("help-all") ? HelpText.all(table) : HelpText.SUMMARY);
             return 0;
         }
         var settings = applyFileOrEnvironment(table, commandLine, environment);
-        configureLog(LogSettings.from(settings));
+        if (!terminal || LogSettings.isConfigured(settings::isSet)) configureLog(LogSettings.from(settings));
         log().atInfo().addKeyValue("args", args).log("Running: ");
         ConfigValidator.check(settings);
         var config = NodeConfig.of(settings);
@@ -141,6 +154,7 @@ public final class Main {
                 : environment.getOrDefault("ETCD_CONFIG_FILE", "");
         if (!file.isEmpty()) {
             log().atInfo()
+                    .addMarker(LogLevels.PROGRESS)
                     .addKeyValue("path", file)
                     .log("loaded server configuration, other configuration command line flags and environment "
                             + "variables will be ignored if provided");

@@ -3,6 +3,7 @@ package io.actd.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.node.flag.FlagTable;
 import io.actd.node.log.LogSettings;
 import io.actd.node.log.Logging;
 import io.actd.testkit.MemberFlags;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,13 +80,24 @@ class MainTest {
         assertEquals("actd Version: 0.2.0", lines.get(4));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--help", "-h"})
+    void helpFlag_fitsATerminalAndNamesTenExistingFlags(String flag) {
+        assertEquals(0, run(flag));
+        var help = out.toString(StandardCharsets.UTF_8);
+        assertTrue(help.lines().count() < 24 && help.lines().allMatch(line -> line.length() <= 80), help);
+        assertTrue(help.contains("Examples:") && help.contains("--help-all"), help);
+        assertEquals(10, help.lines().filter(line -> line.startsWith("  --")).count());
+        var table = FlagTable.load();
+        Pattern.compile("--([a-z-]+)").matcher(help).results().forEach(name -> table.get(name.group(1)));
+    }
+
     @Test
-    void helpFlag_printsUsageToStderrAndFlagsToStdout() {
-        assertEquals(0, run("--help"));
-        assertTrue(err.toString(StandardCharsets.UTF_8).startsWith("Usage:"));
-        var flags = out.toString(StandardCharsets.UTF_8);
-        assertTrue(flags.contains("Member:\n") && flags.contains("  --data-dir string"), flags);
-        assertEquals(0, run("-h"));
+    void helpAllFlag_listsEverySectionIn80Columns() {
+        assertEquals(0, run("--help-all"));
+        var help = out.toString(StandardCharsets.UTF_8);
+        assertTrue(help.contains("Member:\n") && help.contains("  --voters uint\n"), help);
+        assertEquals(List.of(), help.lines().filter(line -> line.length() > 80).toList());
     }
 
     @Test
@@ -164,8 +177,10 @@ class MainTest {
             assertTrue(lastLine().startsWith("{\"level\":\"fatal\""), lastLine());
             assertTrue(
                     lastLine()
-                            .contains("\"error\":\"listen tcp 127.0.0.1:" + taken.getLocalPort()
-                                    + ": bind: address already in use\""),
+                            .contains("\"msg\":\"failed to start member\",\"error\":\"listen tcp 127.0.0.1:"
+                                    + taken.getLocalPort()
+                                    + ": bind: address already in use; stop the process that uses this port, or change"
+                                    + " --listen-client-urls\""),
                     lastLine());
             assertTrue(Files.notExists(dir.resolve("data")));
         }

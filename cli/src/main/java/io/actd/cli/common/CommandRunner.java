@@ -1,5 +1,6 @@
 package io.actd.cli.common;
 
+import io.actd.protocol.Suggestions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

@@ -1,5 +1,6 @@
 package io.actd.cli.common;
 
+import io.actd.protocol.Suggestions;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -25,8 +25,7 @@ public final class CommandLine {
             var equals = body.indexOf('=');
             var name = equals < 0 ? body : body.substring(0, equals);
             if (name.isEmpty() || name.startsWith("-")) throw new UsageException("bad flag syntax: " + arg);
-            var named =
-                    table.find(name).orElseThrow(() -> new UsageException("flag provided but not defined: -" + name));
+            var named = table.find(name).orElseThrow(() -> undefined(table, name));
             String value;
             if (equals >= 0) {
                 value = body.substring(equals + 1);
@@ -48,6 +47,12 @@ public final class CommandLine {
             }
         }
         return settings;
+    }
+
+    private static UsageException undefined(FlagTable table, String name) {
+        var similar = table.similarNames(name);
+        return new UsageException("flag provided but not defined: -" + name
+                + (similar.isEmpty() ? "" : "\nDid you mean --" + String.join(" or --", similar) + "?"));
     }
 
     private static void set(FlagValues settings, FlagTable.Name named, String value) throws UsageException {

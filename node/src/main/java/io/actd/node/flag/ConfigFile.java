@@ -1,6 +1,7 @@
 package io.actd.node.flag;
 
 import io.actd.extensions.BadValueException;
+import io.actd.protocol.Suggestions;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.net.DatagramSocket;
@@ -9,12 +10,16 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -30,6 +35,8 @@ import org.yaml.snakeyaml.resolver.Resolver;
  * read.
  */
 public final class ConfigFile {
+    private static final Logger log = LoggerFactory.getLogger(ConfigFile.class);
+
     /** The flag prefix of each nested map. The flag name is prefix + key, unless {@link #SPECIAL} lists the key. */
     private static final Map<String, String> PREFIXES = Map.of(
             "client-transport-security", "",
@@ -57,6 +64,7 @@ public final class ConfigFile {
             "config-file",
             "version",
             "help",
+            "help-all",
             "h");
 
     /** An empty value of any other key selects the default. For these keys, an empty value has a meaning. */
@@ -74,7 +82,7 @@ public final class ConfigFile {
     }
 
     /**
-     * Reads flag values from the file. Unknown keys are ignored.
+     * Reads flag values from the file. Unknown keys are ignored, with a warning if they resemble a known key.
      *
      * @throws ConfigException if the file cannot be read or a value has the wrong type
      */
@@ -137,10 +145,31 @@ public final class ConfigFile {
             var value = entry.getValue();
             if (value instanceof Map<?, ?> nested) {
                 if (PREFIXES.containsKey(key)) readMap(key + ".", nested);
+                else warnIfMisspelled(key, Suggestions.similar(key, PREFIXES.keySet()));
             } else if (value != null) {
-                set(key, value);
+                if (table.find(flagName(key)).isPresent()) set(key, value);
+                else warnIfMisspelled(key, similarKeys(path, key));
             }
         }
+    }
+
+    /** @param path the names of the enclosing maps, each followed by a dot */
+    private List<String> similarKeys(String path, String key) {
+        var prefix = flagName(path);
+        var regular = table.similarNames(flagName(key)).stream()
+                .filter(name -> name.startsWith(prefix) && !COMMAND_LINE_ONLY.contains(name))
+                .map(name -> path + name.substring(prefix.length()));
+        return Stream.concat(regular, Suggestions.similar(key, SPECIAL.keySet()).stream())
+                .toList();
+    }
+
+    /** Other unknown keys get no warning, because etcd's sample file has some. */
+    private static void warnIfMisspelled(String key, List<String> similar) {
+        if (similar.isEmpty()) return;
+        log.atWarn()
+                .addKeyValue("key", key)
+                .addKeyValue("did-you-mean", String.join(" or ", similar))
+                .log("ignored an unknown key in the configuration file");
     }
 
     private void set(String key, Object value) throws ConfigException {

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,9 +38,12 @@ public final class EnvironmentVariables {
                     || entry.getValue().isEmpty()) continue;
             var named = byVariable.get(variable);
             if (named == null || variable.equals("ETCD_VERSION") || variable.equals("ETCD_HELP")) {
-                log.atWarn()
-                        .addKeyValue("environment-variable", variable + "=" + entry.getValue())
-                        .log("unrecognized environment variable");
+                var warning = log.atWarn().addKeyValue("environment-variable", variable + "=" + entry.getValue());
+                var similar = table.similarNames(variable.substring(PREFIX.length())).stream()
+                        .map(EnvironmentVariables::variable)
+                        .collect(Collectors.joining(" or "));
+                if (named == null && !similar.isEmpty()) warning = warning.addKeyValue("did-you-mean", similar);
+                warning.log("unrecognized environment variable");
             } else {
                 applyVariable(settings, named, variable, entry.getValue());
             }
@@ -62,7 +66,8 @@ public final class EnvironmentVariables {
                 .log("recognized and used environment variable");
     }
 
-    private static String variable(String flagName) {
+    /** Returns the name of a flag's variable. */
+    public static String variable(String flagName) {
         return PREFIX + flagName.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 }

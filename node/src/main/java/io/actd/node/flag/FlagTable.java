@@ -3,6 +3,7 @@ package io.actd.node.flag;
 import com.google.common.io.Resources;
 import io.actd.extensions.Extension;
 import io.actd.node.extension.Extensions;
+import io.actd.protocol.Suggestions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -127,6 +128,18 @@ public final class FlagTable {
         return flag;
     }
 
+    /** Returns the names of the visible flags that may have been meant by an unknown name. */
+    List<String> similarNames(String unknown) {
+        var name = unknown.replace('_', '-');
+        var visible = groups.entrySet().stream()
+                .filter(group -> !group.getKey().equals("-"))
+                .flatMap(group -> group.getValue().stream().map(Flag::name))
+                // Two edits turn a short word into an unrelated one, such as "port" into "cors".
+                .filter(flag -> name.length() > 5 || flag.regionMatches(true, 0, name, 0, 1))
+                .toList();
+        return Suggestions.similar(name, visible);
+    }
+
     List<Extension> extensions() {
         return extensions;
     }
@@ -141,7 +154,7 @@ public final class FlagTable {
         return names.keySet();
     }
 
-    /** Returns the flags by {@code --help} section, in order. The section {@code -} is hidden. */
+    /** Returns the flags by {@code --help-all} section, in order. The section {@code -} is hidden. */
     public Map<String, List<Flag>> groups() {
         return groups;
     }

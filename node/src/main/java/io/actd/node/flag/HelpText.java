@@ -1,53 +1,84 @@
 package io.actd.node.flag;
 
+import java.util.ArrayList;
 import java.util.Locale;
 
-/** The output of {@code --help}. */
+/** The output of {@code --help} and {@code --help-all}, for a terminal of 80 columns. */
 public final class HelpText {
-    /** Printed to stderr after a usage error, and before the list of flags. */
+    /** Printed to stderr after a usage error. */
     public static final String USAGE = """
-            Usage:
-
-              actd [flags]
-                Start a member. Without flags, it forms a single-member cluster on localhost:2379 with its data in default.etcd.
-
-              actd --config-file FILE
-                Start a member with a YAML configuration file. Other flags and environment variables are ignored.
-
-              actd --version
-              actd --help
+            Usage: actd [flags]
+            "actd --help" shows examples, and "actd --help-all" lists all flags.
             """;
 
-    private static final int COLUMN = 34;
+    private static final String EXAMPLES = """
+            Usage: actd [flags]
+
+            Examples:
+              actd                    # one member on localhost:2379, data in ./default.etcd
+              actd --data-dir /var/lib/actd --listen-client-urls http://0.0.0.0:2379 \\
+                   --advertise-client-urls http://10.0.0.1:2379   # serve other machines too
+              actd-cluster            # three members on this machine
+
+            """;
+
+    /** The output of {@code --help}, which also fits into 24 lines. */
+    public static final String SUMMARY = EXAMPLES + """
+            Common flags:
+              --name NAME                         Name of this member [default]
+              --data-dir DIR                      Where the data is kept [NAME.etcd]
+              --listen-client-urls URLS           Serve clients here [http://localhost:2379]
+              --advertise-client-urls URLS        Where clients can reach this member
+              --listen-peer-urls URLS             Serve peers here [http://localhost:2380]
+              --initial-advertise-peer-urls URLS  Where peers can reach this member
+              --initial-cluster NAME=URL,...      Names and peer URLs of a new cluster
+              --auto-compaction-retention TIME    History to keep, such as 1h [all of it]
+              --log-format json|console           Write the full log, also in a terminal
+              --config-file FILE                  Read all settings from this YAML file
+
+            "actd --help-all" lists all flags, including those for TLS and monitoring.
+            Each flag is also an environment variable: --data-dir is ETCD_DATA_DIR.
+            """;
+
+    private static final int WIDTH = 80;
+    private static final String INDENT = " ".repeat(6);
 
     private HelpText() {}
 
-    /** Returns every visible flag with its default, by section, for stdout. */
-    public static String flags(FlagTable table) {
-        var text = new StringBuilder();
+    /** Returns the output of {@code --help-all}: every visible flag with its default, by section. */
+    public static String all(FlagTable table) {
+        var text = new StringBuilder(EXAMPLES);
         table.groups().forEach((title, flags) -> {
             if (title.equals("-")) return;
             text.append(title).append(":\n");
-            for (var flag : flags) line(text, flag);
+            for (var flag : flags) {
+                text.append("  --" + flag.name() + (flag.type().isBool() ? "" : " " + placeholder(flag)) + "\n");
+                text.append(wrap(description(flag)));
+            }
             text.append('\n');
         });
         return text.append(NOTES).toString();
     }
 
-    private static void line(StringBuilder text, Flag flag) {
-        var head = "  --" + flag.name() + (flag.type().isBool() ? "" : " " + placeholder(flag));
-        text.append(head)
-                .append(head.length() < COLUMN ? " ".repeat(COLUMN - head.length()) : "\n" + " ".repeat(COLUMN));
-        text.append(flag.help());
+    private static String description(Flag flag) {
         var plain = flag.defaultValue().isEmpty()
                 || (flag.type().isBool() && flag.defaultValue().equals("false"));
-        if (!plain) text.append(" [").append(flag.defaultValue()).append(']');
-        switch (flag.support()) {
-            case WORKS -> {}
-            case IGNORED -> text.append(" (no effect)");
-            case REJECTED -> text.append(" (not yet)");
+        var support =
+                switch (flag.support()) {
+                    case WORKS -> "";
+                    case IGNORED -> " (no effect)";
+                    case REJECTED -> " (not yet)";
+                };
+        return flag.help() + (plain ? "" : " [" + flag.defaultValue() + "]") + support;
+    }
+
+    private static String wrap(String text) {
+        var lines = new ArrayList<String>();
+        for (var word : text.split(" ")) {
+            boolean fits = !lines.isEmpty() && lines.getLast().length() + 1 + word.length() <= WIDTH;
+            lines.add(fits ? lines.removeLast() + " " + word : INDENT + word);
         }
-        text.append('\n');
+        return String.join("\n", lines) + "\n";
     }
 
     private static String placeholder(Flag flag) {
@@ -61,9 +92,11 @@ public final class HelpText {
     }
 
     private static final String NOTES = """
-            [x] is the default. (no effect): accepted for compatibility with etcd, and ignored.
-            (not yet): not implemented; any value other than the default is rejected at startup.
-            Flags take one dash or two, and --flag=value or --flag value; booleans only --flag or --flag=false.
-            Durations: 300ms, 5s, 1h30m. Flags can also be set as environment variables: --data-dir is ETCD_DATA_DIR.
+            [x] is the default.
+            (no effect): accepted for compatibility with etcd, and ignored.
+            (not yet): not implemented; any value other than the default is rejected.
+            Flags take one dash or two, and --flag=value or --flag value. Booleans take only
+            --flag or --flag=false. Durations are written as 300ms, 5s or 1h30m.
+            Each flag is also an environment variable: --data-dir is ETCD_DATA_DIR.
             """;
 }

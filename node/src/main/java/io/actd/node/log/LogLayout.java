@@ -111,7 +111,7 @@ final class LogLayout extends LayoutBase<ILoggingEvent> {
     }
 
     /** Emits the key-values in order, then the exception's message and, at error level, its stack trace. */
-    private static void fields(ILoggingEvent event, BiConsumer<String, @Nullable Object> field) {
+    static void fields(ILoggingEvent event, BiConsumer<String, @Nullable Object> field) {
         var keyValues = event.getKeyValuePairs();
         var hasError = false;
         if (keyValues != null) {

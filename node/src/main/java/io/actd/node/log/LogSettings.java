@@ -6,22 +6,45 @@ import io.actd.node.flag.FlagValues;
 import io.actd.persistence.environment.RotatingFile.Rotation;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The settings of the log.
  *
  * @param level threshold, an etcd level name
- * @param console tab-separated lines instead of JSON
+ * @param format of each line
  * @param outputs {@code default}, {@code stderr}, {@code stdout}, {@code systemd/journal} or file paths
  * @param rotation set only with exactly one file output
  */
-public record LogSettings(String level, boolean console, List<String> outputs, Optional<Rotation> rotation) {
+public record LogSettings(String level, Format format, List<String> outputs, Optional<Rotation> rotation) {
+    /** etcd's two formats, and a summary for a person. */
+    public enum Format {
+        JSON,
+        /** The same fields, separated by tabs. */
+        CONSOLE,
+        /** See {@link TerminalLayout}. */
+        TERMINAL
+    }
+
     static final String JOURNAL = "systemd/journal";
 
     private static final List<String> STREAMS = List.of("default", "stderr", "stdout", JOURNAL);
 
+    private static final List<String> FLAGS =
+            List.of("logger", "log-level", "log-outputs", "log-format", "enable-log-rotation");
+
     /** Used until the flags have been parsed. */
-    public static final LogSettings DEFAULT = new LogSettings("info", false, List.of("default"), Optional.empty());
+    public static final LogSettings DEFAULT =
+            new LogSettings("info", Format.JSON, List.of("default"), Optional.empty());
+
+    /** Replaces {@link #DEFAULT} if stderr is a terminal and the user has not configured the log. */
+    public static final LogSettings TERMINAL =
+            new LogSettings("info", Format.TERMINAL, List.of("default"), Optional.empty());
+
+    /** Returns whether any flag of the log is set, given a test for a flag's name. */
+    public static boolean isConfigured(Predicate<String> isSet) {
+        return FLAGS.stream().anyMatch(isSet);
+    }
 
     /** Returns whether a line of this level is written to stderr. A fatal line counts as an error. */
     boolean reachesStandardError(Level level) {
@@ -50,7 +73,7 @@ public record LogSettings(String level, boolean console, List<String> outputs, O
         }
         return new LogSettings(
                 settings.optional("log-level").orElse(DEFAULT.level),
-                format.equals("console"),
+                format.equals("console") ? Format.CONSOLE : Format.JSON,
                 outputs,
                 rotation(settings, outputs));
     }

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.Layout;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import io.actd.persistence.environment.RotatingFile;
@@ -57,10 +58,15 @@ public final class Logging {
         return Stream.concat(Stream.of(STDERR, STDOUT), files.stream());
     }
 
-    /** Installs the default format; call it before anything is logged. {@link #configure} later applies the flags. */
+    /** Installs the default format; call it before anything is logged. */
     public static void initialize() {
+        initialize(LogSettings.DEFAULT);
+    }
+
+    /** Installs settings that write to stderr; call it before anything is logged. {@link #configure} later applies the flags. */
+    public static void initialize(LogSettings settings) {
         try {
-            configure(LogSettings.DEFAULT);
+            configure(settings);
         } catch (IOException e) {
             throw new IllegalStateException("cannot open standard error", e);
         }
@@ -116,7 +122,7 @@ public final class Logging {
     private static OutputStreamAppender<ILoggingEvent> appender(
             LoggerContext context, String output, OutputStream stream, LogSettings settings) {
         var encoder = new LayoutWrappingEncoder<ILoggingEvent>();
-        encoder.setLayout(new LogLayout(settings.console(), output));
+        encoder.setLayout(layout(settings, output));
         encoder.setCharset(StandardCharsets.UTF_8);
         encoder.setContext(context);
         encoder.start();
@@ -129,6 +135,14 @@ public final class Logging {
         appender.addFilter(sampler);
         appender.start();
         return appender;
+    }
+
+    private static Layout<ILoggingEvent> layout(LogSettings settings, String output) {
+        return switch (settings.format()) {
+            case JSON -> new LogLayout(false, output);
+            case CONSOLE -> new LogLayout(true, output);
+            case TERMINAL -> new TerminalLayout();
+        };
     }
 
     private static OutputStream open(String output, LogSettings settings) throws IOException {
@@ -161,7 +175,7 @@ public final class Logging {
         event.setMessage("dropped log lines; the output was blocked or too slow");
         event.addKeyValuePair(new KeyValuePair("lines", lines));
         boolean journal = output.equals("stderr") && current.outputs().contains(LogSettings.JOURNAL);
-        return new LogLayout(current.console(), journal ? LogSettings.JOURNAL : output).doLayout(event);
+        return layout(current, journal ? LogSettings.JOURNAL : output).doLayout(event);
     }
 
     /** The standard streams outlive their appenders, and the JVM itself writes to them. */

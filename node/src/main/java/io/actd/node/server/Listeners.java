@@ -222,9 +222,9 @@ final class Listeners {
         bindClients(api);
         clientsOpen = true;
         log.info("ready to serve client requests");
-        api.announce(urls.http().isEmpty() ? clientUrls : httpUrls);
         logServing(clientUrls, urls.http().isEmpty() ? "grpc+http" : "grpc");
         logServing(httpUrls, "http");
+        api.announce(urls.http().isEmpty() ? clientUrls : httpUrls);
     }
 
     private interface Binder {
@@ -270,6 +270,7 @@ final class Listeners {
     private static void logServing(List<String> urls, String traffic) {
         for (var url : urls) {
             log.atInfo()
+                    .addArgument(url) // for a terminal; etcd's line has no scheme
                     .addKeyValue("traffic", traffic)
                     .addKeyValue("address", url.substring(url.indexOf("://") + 3))
                     .log(

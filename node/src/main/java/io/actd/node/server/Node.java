@@ -20,6 +20,7 @@ import io.actd.extensions.Url;
 import io.actd.grpc.ApiServer;
 import io.actd.node.config.InitialCluster;
 import io.actd.node.config.NodeConfig;
+import io.actd.node.log.LogLevels;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.node.tls.PeerTls;
 import io.actd.persistence.backend.BackendFactory;
@@ -145,7 +146,7 @@ public final class Node {
     }
 
     private void onProgress(String line) {
-        log.info(line);
+        log.info(LogLevels.PROGRESS, line);
         lastProgress = line;
     }
 

@@ -169,13 +169,13 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
 
     private static void checkPorts(NodeConfig.Urls places) throws StartupException {
         log.atInfo().addKeyValue("listen-peer-urls", Url.texts(places.peers())).log("configuring peer listeners");
-        PortCheck.check(places.peers());
+        PortCheck.check("listen-peer-urls", places.peers());
         log.atInfo()
                 .addKeyValue("listen-client-urls", Url.texts(places.clients()))
                 .log("configuring client listeners");
-        PortCheck.check(places.clients());
-        PortCheck.check(places.http());
-        PortCheck.check(places.metrics());
-        PortCheck.check(places.management());
+        PortCheck.check("listen-client-urls", places.clients());
+        PortCheck.check("listen-client-http-urls", places.http());
+        PortCheck.check("listen-metrics-urls", places.metrics());
+        PortCheck.check("listen-management-urls", places.management());
     }
 }

@@ -12,16 +12,18 @@ final class PortCheck {
     private PortCheck() {}
 
     /**
+     * @param flag the name of the flag that has these URLs
      * @throws StartupException naming the first address that cannot be bound
      */
-    static void check(List<Url> urls) throws StartupException {
+    static void check(String flag, List<Url> urls) throws StartupException {
         for (var url : urls) {
             if (url.unix() || url.portNumber() == 0) continue;
             try (var socket = new ServerSocket()) {
                 socket.setReuseAddress(true);
                 socket.bind(new InetSocketAddress(url.host(), url.portNumber()));
             } catch (IOException | IllegalArgumentException e) {
-                throw new StartupException("listen tcp " + url.host() + ":" + url.port() + ": bind: " + reason(e), e);
+                throw new StartupException(
+                        "listen tcp " + url.host() + ":" + url.port() + ": bind: " + reason(e, flag), e);
             }
         }
     }
@@ -33,8 +35,10 @@ final class PortCheck {
         }
     }
 
-    private static String reason(Exception failure) {
+    private static String reason(Exception failure, String flag) {
         var message = String.valueOf(failure.getMessage());
-        return message.contains("in use") ? "address already in use" : message;
+        return message.contains("in use")
+                ? "address already in use; stop the process that uses this port, or change --" + flag
+                : message;
     }
 }

@@ -57,6 +57,13 @@ class CommandLineTest {
         assertEquals("\"--name=a\" is not a valid flag", stray.getMessage());
     }
 
+    @Test
+    void misspelledFlag_getsASuggestion() {
+        assertEquals("flag provided but not defined: -datadir\nDid you mean --data-dir?", usageError("--datadir=x"));
+        assertEquals("flag provided but not defined: -nmae\nDid you mean --name?", usageError("--nmae"));
+        assertEquals("flag provided but not defined: -port", usageError("--port"));
+    }
+
     @Test // §1 table: exit 2
     void usageError_namesTheFlag() {
         assertEquals("flag provided but not defined: -foo", usageError("--foo"));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.actd.node.log.LogSettings.Format;
 import io.actd.persistence.environment.RotatingFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +32,8 @@ class LogLineTest {
 
     private Path logToFile(String level, boolean console) throws IOException {
         var file = dir.resolve("actd.log");
-        Logging.configure(new LogSettings(level, console, List.of(file.toString()), Optional.empty()));
+        Logging.configure(new LogSettings(
+                level, console ? Format.CONSOLE : Format.JSON, List.of(file.toString()), Optional.empty()));
         return file;
     }
 
@@ -112,7 +114,7 @@ class LogLineTest {
         var file = logToFile("fatal", false);
         log.error("not fatal");
         assertEquals("", read(file));
-        Logging.configure(new LogSettings("debug", false, List.of(file.toString()), Optional.empty()));
+        Logging.configure(new LogSettings("debug", Format.JSON, List.of(file.toString()), Optional.empty()));
         log.debug("seen");
         assertTrue(read(file).contains("\"level\":\"debug\""));
     }
@@ -189,7 +191,8 @@ class LogLineTest {
     @Test // OP-88
     void devNullOutput_discardsEverything() throws IOException {
         var file = dir.resolve("actd.log");
-        Logging.configure(new LogSettings("info", false, List.of(file.toString(), "/dev/null"), Optional.empty()));
+        Logging.configure(
+                new LogSettings("info", Format.JSON, List.of(file.toString(), "/dev/null"), Optional.empty()));
         log.info("unseen");
         assertFalse(Files.exists(file));
     }

@@ -146,7 +146,7 @@ class NodeMetricsTest {
 
     private List<String> warnings(Work work) throws Exception {
         var file = dir.resolve("log");
-        Logging.configure(new LogSettings("warn", false, List.of(file.toString()), Optional.empty()));
+        Logging.configure(new LogSettings("warn", LogSettings.Format.JSON, List.of(file.toString()), Optional.empty()));
         try {
             work.run();
         } finally {

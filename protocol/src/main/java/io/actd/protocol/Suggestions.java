@@ -1,4 +1,4 @@
-package io.actd.cli.common;
+package io.actd.protocol;
 
 import java.util.Collection;
 import java.util.List;
@@ -7,25 +7,30 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Suggests corrections for a mistyped command or flag. Picocli's own miss swapped letters in short words, e.g. {@code gte}. */
-final class Suggestions {
+public final class Suggestions {
     private static final int MAX_DISTANCE = 2;
 
     private Suggestions() {}
 
     /** Returns a paragraph in etcdctl's format to append to the error; empty if no name is similar. */
-    static String text(String typed, Collection<String> names) {
-        var word = withoutDashes(typed).toLowerCase(Locale.ROOT);
-        if (word.length() < 2) return "";
-        int closest = names.stream()
-                .mapToInt(name -> distance(word, withoutDashes(name)))
-                .reduce(MAX_DISTANCE, Math::min);
-        List<String> similar = names.stream()
-                .filter(name -> withoutDashes(name).startsWith(word) || distance(word, withoutDashes(name)) == closest)
-                .distinct()
-                .toList();
+    public static String text(String typed, Collection<String> names) {
+        var similar = similar(typed, names);
         return similar.isEmpty()
                 ? ""
                 : similar.stream().collect(Collectors.joining("\n\t", "\n\nDid you mean this?\n\t", "\n"));
+    }
+
+    /** Returns the names that begin with the typed word, or are closest to it and at most two edits away. Leading dashes do not count. */
+    public static List<String> similar(String typed, Collection<String> names) {
+        var word = withoutDashes(typed).toLowerCase(Locale.ROOT);
+        if (word.length() < 2) return List.of();
+        int closest = names.stream()
+                .mapToInt(name -> distance(word, withoutDashes(name)))
+                .reduce(MAX_DISTANCE, Math::min);
+        return names.stream()
+                .filter(name -> withoutDashes(name).startsWith(word) || distance(word, withoutDashes(name)) == closest)
+                .distinct()
+                .toList();
     }
 
     private static String withoutDashes(String name) {
