@@ -152,6 +152,11 @@ final class MemberFacade implements MemberApi {
         return reachability;
     }
 
+    @Override
+    public void reportStarting(boolean starting) {
+        actors().statuses().reportStarting(starting);
+    }
+
     void reportStopping(boolean awaitsHandover) {
         actors().statuses().reportStopping(awaitsHandover);
     }

@@ -16,6 +16,7 @@ import io.actd.node.flag.UsageException;
 import io.actd.node.log.LogLevels;
 import io.actd.node.log.LogSettings;
 import io.actd.node.log.Logging;
+import io.actd.node.log.ScratchThreads;
 import io.actd.node.server.Node;
 import io.actd.node.server.NodeExit;
 import io.actd.node.server.StartupException;
@@ -57,8 +58,10 @@ public final class Main {
         // configured.
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
         // An invariant violation exits the process from any thread, so no stream or future can swallow it.
-        Invariant.setViolationHandler(
-                violation -> new MemberProcess().onExit(NodeExit.FAILED, String.valueOf(violation.getMessage())));
+        Invariant.setViolationHandler(violation -> {
+            if (!ScratchThreads.includeCurrent())
+                new MemberProcess().onExit(NodeExit.FAILED, String.valueOf(violation.getMessage()));
+        });
         var out = System.out; // --help waits for its reader
         Logging.redirectStandardStreams();
         Signals.handle(() -> {}); // until the member is ready, a signal exits the process at once

@@ -54,6 +54,9 @@ final class Running implements StartState {
     /** Whether the member has been ready once. It then stays so, because a check that can fail on all members at once would be an outage. */
     private boolean ready;
 
+    /** Whether nothing but the warm-up has kept the member from serving. */
+    private boolean settled;
+
     private boolean serving;
     private @Nullable Long caughtUpNanos;
     private boolean searching = true;
@@ -229,10 +232,12 @@ final class Running implements StartState {
         ready |= isReachable(member) && !member.awaitsVote();
         // A duplicate bootstrap is best detected before the first client writes. Waiting briefly for a peer to dial
         // back lets /readyz pass as soon as the client ports are open.
-        boolean settled = (!context.addresses.isAwaitingLearned() || context.hasPassed(caughtUpNanos, MAX_SERVE_DELAY))
+        settled |= (!context.addresses.isAwaitingLearned() || context.hasPassed(caughtUpNanos, MAX_SERVE_DELAY))
                 && (isReachable(member) || context.hasPassed(caughtUpNanos, context.flags.electionTimeout()));
-        if (!serving && settled) context.emit(new Serve());
-        serving |= settled;
+        if (serving || !settled) return this;
+        context.warmUp.advance(member, memberId);
+        serving = context.warmUp.isOver();
+        if (serving) context.emit(new Serve());
         return this;
     }
 
@@ -345,6 +350,7 @@ final class Running implements StartState {
     @Override
     public String notReadyReason() {
         var member = member();
+        if (settled && !serving) return "the member is warming up";
         if (ready) return "";
         if (member == null) return "the member is loading its store";
         if (!member.caughtUp()) return "the member has not caught up with its cluster yet";

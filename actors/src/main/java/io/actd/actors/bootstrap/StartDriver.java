@@ -8,6 +8,7 @@ import io.actd.actors.bootstrap.StartProtocol.Query;
 import io.actd.actors.bootstrap.StartProtocol.Snapshot;
 import io.actd.actors.bootstrap.StartProtocol.StartMember;
 import io.actd.actors.bootstrap.StartProtocol.Stop;
+import io.actd.actors.cluster.StatusExchange;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.environment.Environment;
@@ -19,6 +20,7 @@ import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +56,9 @@ public final class StartDriver {
 
         /** Starts the member of a process that had no usable WAL. */
         void startMember(StartMember member);
+
+        /** Warms up the process until {@link #serve} is called. The stage completes with the reason if that fails. */
+        CompletionStage<String> warmUp();
 
         /** Starts to serve clients. */
         void serve();
@@ -150,6 +155,7 @@ public final class StartDriver {
     public void onOpened(MemberApi opened) {
         execute(() -> {
             member = opened;
+            opened.reportStarting(true);
             step(new StartProtocol.Tick());
         });
     }
@@ -238,7 +244,17 @@ public final class StartDriver {
             case StartProtocol.ChangeMembers(var change) -> member().changeMembers(change, outcome -> {});
             case StartProtocol.ReportOtherCluster(var address) ->
                 member().listener().onEvent(new MemberEvent.OtherIncarnationSeen(List.of(address)));
-            case StartProtocol.Serve serve -> host.serve();
+            case StartProtocol.PollPeers(var delay) -> host.schedule(delay, this::pollPeers);
+            case StartProtocol.StartWarmUp start -> {
+                log.atInfo().addKeyValue("duration", flags.warmUp()).log("warming up before serving clients");
+                host.warmUp().thenAccept(reason -> execute(() -> step(new StartProtocol.WarmUpFailed(reason))));
+            }
+            case StartProtocol.EndWarmUp(var reason) ->
+                log.atInfo().addKeyValue("reason", reason).log("ended or skipped the warm-up");
+            case StartProtocol.Serve serve -> {
+                member().reportStarting(false);
+                host.serve();
+            }
             case StartProtocol.Warn(var message, var fields) -> {
                 var line = log.atWarn();
                 for (var field : fields.entrySet()) line = line.addKeyValue(field.getKey(), field.getValue());
@@ -254,6 +270,23 @@ public final class StartDriver {
 
     private MemberApi member() {
         return Objects.requireNonNull(member);
+    }
+
+    private void pollPeers() {
+        long self = member().memberId();
+        member().statuses().thenAccept(statuses -> {
+            var serving = new HashSet<Long>();
+            var silent = new HashSet<Long>();
+            for (var status : statuses) {
+                long id = status.getMember().getID();
+                if (id == self) continue;
+                if (!StatusExchange.hasResponded(status)) silent.add(id);
+                else if (!status.getStarting()
+                        && !status.getStopping()
+                        && status.getProblem().isEmpty()) serving.add(id);
+            }
+            execute(() -> step(new StartProtocol.PeersPolled(serving, silent)));
+        });
     }
 
     private void ask(Query query) {

@@ -21,6 +21,7 @@ public final class StatusExchange {
     private final MemberConfig.Reconfiguration config;
     private final PeerQueries queries;
     private final Duration timeout;
+    private volatile boolean starting;
     private volatile boolean stopping;
     private volatile boolean awaitsHandover;
 
@@ -47,6 +48,11 @@ public final class StatusExchange {
         return !status.getVersion().isEmpty();
     }
 
+    /** See {@link MemberApi#reportStarting}. */
+    public void reportStarting(boolean notServingYet) {
+        starting = notServingYet;
+    }
+
     /** Reports from now on that this member is shutting down, and whether it waits for votes to move first. */
     public void reportStopping(boolean waits) {
         awaitsHandover = waits;
@@ -58,6 +64,7 @@ public final class StatusExchange {
                 .setVersion(ServerVersion.ACTD)
                 .setAppliedIndex(member.state().appliedIndex())
                 .setZone(config.zone())
+                .setStarting(starting)
                 .setStopping(stopping)
                 .setAwaitsHandover(awaitsHandover)
                 .setProblem(problem())

@@ -109,6 +109,9 @@ public interface MemberApi extends ProposalApi, ReadApi {
     /** Makes the peer transport dial a member also at these addresses, at which that member has responded. */
     default void introduce(PeerAddress found) {}
 
+    /** Sets whether this member's status says that it does not serve clients yet. */
+    default void reportStarting(boolean starting) {}
+
     /** Sets the result of {@link #notReadyReason}. */
     default void setNotReadyReason(String reason) {}
 

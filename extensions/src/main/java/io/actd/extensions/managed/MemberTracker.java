@@ -119,6 +119,7 @@ final class MemberTracker {
         if (down) flags.add(Flag.DOWN);
         if (caughtUp) flags.add(Flag.CAUGHT_UP);
         if (status.getAppliedIndex() >= membershipIndex) flags.add(Flag.KNOWS_MEMBERSHIP);
+        if (status.getStarting()) flags.add(Flag.STARTING);
         if (status.getStopping()) flags.add(Flag.STOPPING);
         if (status.getAwaitsHandover()) flags.add(Flag.WAITING_TO_STOP);
         if (managed.getDrainedList().contains(name)) flags.add(Flag.DRAINING);

@@ -76,6 +76,7 @@ class MembershipPolicyTest {
         settings.setLeaderZone("d");
         assertEquals("+d1 -c1 >d1", run("A1 B1 C1 d1", 0));
         assertEquals("", run("A1 B1 D1:new", 0));
+        assertEquals("", run("A1 B1 D1:starting", 0));
     }
 
     @Test

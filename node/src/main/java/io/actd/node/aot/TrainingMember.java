@@ -1,10 +1,12 @@
 package io.actd.node.aot;
 
-import io.actd.node.Actd;
+import io.actd.node.config.NodeConfig;
 import io.actd.node.rpc.RpcClient;
 import io.actd.node.rpc.TlsOptions;
+import io.actd.node.server.Node;
 import io.actd.node.tls.SelfSignedCertificate;
 import io.actd.node.tls.TlsSettings;
+import io.actd.persistence.environment.Failpoints;
 import io.actd.protocol.TlsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -101,8 +103,15 @@ final class TrainingMember implements AutoCloseable {
         }
     }
 
+    /** Sends the HTTP/1 requests of one round. */
+    void useHttp() throws IOException {
+        fetch("/v3/kv/put", "{\"key\":\"anNvbg==\"}");
+        fetch("/v3/kv/range", "{\"key\":\"anNvbg==\"}");
+        fetch("/health", "");
+    }
+
     /** Sends an HTTP/1 request: a POST, or a GET if the body is empty. */
-    void fetch(String path, String body) throws IOException {
+    private void fetch(String path, String body) throws IOException {
         var connection =
                 URI.create("http://" + HOST + ":" + clientPort + path).toURL().openConnection(Proxy.NO_PROXY);
         connection.setReadTimeout(Math.clamp(deadline.nanosLeft() / 1_000_000, 1, Integer.MAX_VALUE));
@@ -129,8 +138,9 @@ final class TrainingMember implements AutoCloseable {
     }
 
     /** Starts the member in this JVM, where it runs until it is removed. Completes when it serves clients. */
-    Future<Actd> startEmbedded(String initialCluster) {
-        var start = new FutureTask<>(() -> Actd.start(flags(initialCluster)));
+    Future<Node> startEmbedded(String initialCluster) {
+        var start = new FutureTask<>(
+                () -> Node.start(NodeConfig.parse(flags(initialCluster)), new Failpoints(), (exit, reason) -> {}));
         Thread.ofPlatform().daemon().start(start);
         return start;
     }

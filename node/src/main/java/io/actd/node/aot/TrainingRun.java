@@ -70,14 +70,16 @@ public final class TrainingRun {
                 var third = peers.get(1).connect();
                 var tls = trained.connectWithTls()) {
             var members = List.of(client, second, third);
-            var workload = new TrainingWorkload(trained, client, tls);
+            var workload = new TrainingWorkload(client, tls);
             long startNanos = System.nanoTime();
             System.out.println("training a leader and a follower");
             do {
                 elect(second, members);
                 workload.runRound(second);
+                trained.useHttp();
                 elect(client, members);
                 workload.runRound(second);
+                trained.useHttp();
             } while (System.nanoTime() - startNanos < DURATION.toNanos() / 2);
 
             System.out.println("training a single member");
@@ -88,7 +90,10 @@ public final class TrainingRun {
                 client.call(ClusterGrpc.getMemberRemoveMethod(), remove.build());
             }
             startNanos = System.nanoTime();
-            while (System.nanoTime() - startNanos < DURATION.toNanos() / 2) workload.runRound(client);
+            while (System.nanoTime() - startNanos < DURATION.toNanos() / 2) {
+                workload.runRound(client);
+                trained.useHttp();
+            }
             System.out.println("writing the cache");
         }
     }

@@ -21,7 +21,6 @@ import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -38,14 +37,12 @@ final class TrainingWorkload {
     private static final String OBJECTS = "objects/";
     private static final String OBJECTS_END = "objects0";
 
-    private final TrainingMember member;
     private final RpcClient client;
     private final RpcClient tls;
     private final ByteString object;
     private final RpcStream<WatchRequest, WatchResponse> watch;
 
-    TrainingWorkload(TrainingMember member, RpcClient client, RpcClient tls) {
-        this.member = member;
+    TrainingWorkload(RpcClient client, RpcClient tls) {
         this.client = client;
         this.tls = tls;
         var bytes = new byte[4096];
@@ -78,7 +75,7 @@ final class TrainingWorkload {
     }
 
     /** @param peer writes through another member, if there is one */
-    void runRound(RpcClient peer) throws IOException {
+    void runRound(RpcClient peer) {
         peer.callMany(KVGrpc.getPutMethod(), this::put, KEYS, IN_FLIGHT);
         client.callMany(KVGrpc.getPutMethod(), this::put, KEYS, KEYS);
         long revision = client.callMany(KVGrpc.getPutMethod(), this::put, 8, 1)
@@ -92,7 +89,7 @@ final class TrainingWorkload {
                         .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                         .build(),
                 false);
-        try (var late = member.connect()) {
+        try (var late = new RpcClient(client.settings())) {
             var history = watchObjects(late, revision);
             while (Objects.requireNonNull(next(history)).getEventsCount() == 0) {}
         }
@@ -103,9 +100,6 @@ final class TrainingWorkload {
         client.call(
                 KVGrpc.getCompactMethod(),
                 CompactionRequest.newBuilder().setRevision(revision).build());
-        member.fetch("/v3/kv/put", "{\"key\":\"anNvbg==\"}");
-        member.fetch("/v3/kv/range", "{\"key\":\"anNvbg==\"}");
-        member.fetch("/health", "");
     }
 
     private void updateAndList(RpcClient via, int count) {

@@ -1,4 +1,4 @@
-/** The build-time training run that produces the AOT cache. Not used by a running member. */
+/** The training workload. It produces the AOT cache at build time, and warms up a member after a restart. */
 @NullMarked
 package io.actd.node.aot;
 

@@ -123,6 +123,7 @@ public final class InitialCluster {
                 bootstrap.token(),
                 Url.texts(config.urls().advertisedPeers()),
                 config.member().electionTimeout(),
+                config.flags().duration("warm-up-duration"),
                 bootstrap.replaceLostDisks(),
                 bootstrap.forceNew(),
                 mode);

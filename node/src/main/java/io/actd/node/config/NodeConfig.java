@@ -150,6 +150,11 @@ public record NodeConfig(
         return member.dataDir();
     }
 
+    /** Returns the directory for the scratch files of the warm-up. */
+    public Path warmUpDir() {
+        return dataDir().resolve("warm-up");
+    }
+
     /** Returns the WAL directory, by default {@code member/wal} in the data directory. */
     public Path walDir() {
         return member.walDir();

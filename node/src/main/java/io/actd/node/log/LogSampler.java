@@ -26,6 +26,7 @@ final class LogSampler extends Filter<ILoggingEvent> {
 
     @Override
     public FilterReply decide(ILoggingEvent event) {
+        if (ScratchThreads.includeCurrent()) return FilterReply.DENY;
         if (LogLevels.isFatal(event)) return FilterReply.NEUTRAL;
         if (fatalOnly) return FilterReply.DENY;
         var slot = Math.floorMod(

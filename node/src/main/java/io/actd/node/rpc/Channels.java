@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Opens gRPC channels to {@code http://host:port}, {@code https://host:port} and {@code unix://path}. */
+/** Opens gRPC channels to {@code http://host:port}, {@code https://host:port} and {@code unix[s]://path}. */
 final class Channels {
     /** Bounds the unread responses of a call. */
     private static final int WINDOW_BYTES = 8 << 20;
@@ -49,7 +49,8 @@ final class Channels {
                 .flowControlWindow(WINDOW_BYTES)
                 .maxInboundMessageSize(Integer.MAX_VALUE);
         if (statusOnly) builder.maxInboundMetadataSize(StatusPreface.MAX_HEADER_LIST_BYTES);
-        if ("https".equals(endpoint.getScheme())) builder.sslContext(tls.context());
+        if ("https".equals(endpoint.getScheme()) || "unixs".equals(endpoint.getScheme()))
+            builder.sslContext(tls.context());
         else builder.usePlaintext();
         var channel = builder.build();
         try {
@@ -62,7 +63,7 @@ final class Channels {
     }
 
     private static NettyChannelBuilder builder(URI endpoint) throws UnknownHostException {
-        if ("unix".equals(endpoint.getScheme())) {
+        if ("unix".equals(endpoint.getScheme()) || "unixs".equals(endpoint.getScheme())) {
             var path = endpoint.getSchemeSpecificPart().replaceFirst("^//", "");
             return NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(path))
                     .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)

@@ -46,6 +46,7 @@ record ActorSystemFactory(
 
     /** Returns the member's Pekko Cluster, which has not started. */
     PekkoCluster cluster() {
+        if (host.scratchMemory().isPresent()) return new PekkoCluster("", null, host.clock());
         var urls = arteryUrls();
         boolean onlyTls = config.urls().peers().stream().allMatch(Url::secure);
         return new PekkoCluster(PeerConfig.arteryUrl(urls, onlyTls), () -> clusterSystem(urls, onlyTls), host.clock());

@@ -98,9 +98,11 @@ public final class Node {
         this.config = config;
         this.host = host;
         this.shutdownThread = shutdownThread;
-        this.environment = new Environment(
-                clock, new SystemDisk(), random, failpoints, MemoryBudgets.ofProcess(), this::onProgress);
-        shutdownThread.onClose(MemoryBudgets::leaveProcess);
+        var memory = host.scratchMemory().orElseGet(() -> {
+            shutdownThread.onClose(MemoryBudgets::leaveProcess);
+            return MemoryBudgets.ofProcess();
+        });
+        this.environment = new Environment(clock, new SystemDisk(), random, failpoints, memory, this::onProgress);
         this.metrics = new NodeMetrics(config);
         shutdownThread.onClose(metrics::close);
         try {
@@ -116,7 +118,7 @@ public final class Node {
         var systems = new ActorSystemFactory(config, host, tls, this::isReady);
         this.cluster = systems.cluster();
         this.network = new TcpNetwork(metrics.peers(), environment, tls, cluster, this::onOtherIncarnation);
-        this.startHost = new StartHost(config, network);
+        this.startHost = new StartHost(config, network, host, memory);
         this.start = new StartDriver(InitialCluster.startFlags(config), config.member(), environment, startHost);
         shutdownThread.onClose(startHost::close);
         shutdownThread.onClose(network::close);
@@ -397,6 +399,7 @@ public final class Node {
 
     private void shutDown() {
         stopping = true;
+        startHost.endWarmUp();
         log.atInfo()
                 .addKeyValue("name", config.name())
                 .addKeyValue("data-dir", config.dataDir())

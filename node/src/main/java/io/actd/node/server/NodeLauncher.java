@@ -96,6 +96,7 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         checkPorts(given.urls());
         DataDir.prepare(given.dataDir());
         DataDir.claim(given.dataDir(), shutdownThread);
+        DataDir.deleteWarmUp(given);
         var environment = new Environment(host.clock(), new SystemDisk(), new SplittableRandom(), failpoints);
         new EtcdDataDirConverter(given, environment).prepare();
         Optional<WalMetadata> wal = wanted instanceof StartMode.Rejoin

@@ -1,5 +1,6 @@
 package io.actd.node.server;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.actd.actors.bootstrap.StartDriver;
 import io.actd.actors.bootstrap.StartProtocol.StartMember;
 import io.actd.actors.bootstrap.StartProtocol.Stop;
@@ -7,6 +8,7 @@ import io.actd.actors.peer.TcpNetwork;
 import io.actd.node.config.InitialCluster;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.PeerDiscovery;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
 import java.time.Duration;
@@ -17,10 +19,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Connects the {@link StartDriver} of a {@link Node} to the network and to DNS, and gives it a thread. Thread-safe. */
 final class StartHost implements StartDriver.Host {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration WARM_UP_STOP_TIMEOUT = Duration.ofSeconds(10);
 
     /** Completes when a process without a usable WAL has become a member. */
     final CompletableFuture<StartMember> accepted = new CompletableFuture<>();
@@ -39,10 +43,18 @@ final class StartHost implements StartDriver.Host {
 
     private final NodeConfig config;
     private final TcpNetwork network;
+    private final HostProcess process;
+    private final MemoryBudgets memory;
     private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().name("actd-start").daemon().factory(), new ThreadPoolExecutor.DiscardPolicy());
 
-    StartHost(NodeConfig config, TcpNetwork network) {
+    // Guarded by this.
+    private @Nullable Thread warmUpThread;
+    private boolean warmUpEnded;
+
+    StartHost(NodeConfig config, TcpNetwork network, HostProcess process, MemoryBudgets memory) {
+        this.process = process;
+        this.memory = memory;
         this.config = config;
         this.network = network;
     }
@@ -84,7 +96,34 @@ final class StartHost implements StartDriver.Host {
     }
 
     @Override
+    public synchronized CompletionStage<String> warmUp() {
+        var failed = new CompletableFuture<String>();
+        if (!warmUpEnded)
+            warmUpThread = Thread.ofPlatform().name("actd-warm-up").daemon().start(() -> runWarmUp(failed));
+        return failed;
+    }
+
+    private void runWarmUp(CompletableFuture<String> failed) {
+        try {
+            process.warmUp(config, memory);
+        } catch (Throwable e) { // the member serves whatever has happened
+            DataDir.deleteWarmUp(config);
+            synchronized (this) {
+                if (!warmUpEnded) failed.complete(StartupException.reason(e));
+            }
+        }
+    }
+
+    /** Interrupts the warm-up, or prevents it. Returns its thread without waiting for it; null if there is none. */
+    synchronized @Nullable Thread endWarmUp() {
+        if (!warmUpEnded && warmUpThread != null) warmUpThread.interrupt();
+        warmUpEnded = true;
+        return warmUpThread;
+    }
+
+    @Override
     public void serve() {
+        endWarmUp();
         serving.complete(null);
     }
 
@@ -98,11 +137,13 @@ final class StartHost implements StartDriver.Host {
         stopped.complete(stop);
     }
 
-    /** Fails whatever still waits for the protocol, and blocks until its current task has ended. */
+    /** Fails whatever still waits for the protocol, and blocks until its current task and the warm-up have ended. */
     void close() {
         var closed = new StartupException("the member stopped while starting");
         List.of(listening, accepted, serving).forEach(stage -> stage.completeExceptionally(closed));
         thread.shutdownNow();
         thread.close();
+        var warmUp = endWarmUp();
+        if (warmUp != null) Uninterruptibles.joinUninterruptibly(warmUp, WARM_UP_STOP_TIMEOUT);
     }
 }

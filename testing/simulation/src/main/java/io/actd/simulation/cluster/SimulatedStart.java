@@ -53,7 +53,8 @@ final class SimulatedStart implements StartDriver.Host {
         this.environment = environment;
         this.thread = process.new Lock();
         var urls = List.of(host.addresses().advertised());
-        var flags = new StartFlags(host.name(), "", urls, config.electionTimeout(), true, forceNewCluster, mode());
+        var flags = new StartFlags(
+                host.name(), "", urls, config.electionTimeout(), Duration.ZERO, true, forceNewCluster, mode());
         this.driver = new StartDriver(flags, config, environment, this);
     }
 
@@ -158,6 +159,11 @@ final class SimulatedStart implements StartDriver.Host {
     public void startMember(StartMember member) {
         var self = config.self().toBuilder().setID(member.memberId()).build();
         instance.run(config.withIdentity(self, member.clusterId(), member.start(), member.members()));
+    }
+
+    @Override
+    public CompletionStage<String> warmUp() {
+        return CompletableFuture.completedStage("a simulated process has no JIT compiler");
     }
 
     @Override
