@@ -283,6 +283,8 @@ final class RaftDriver {
 
     private void onSendSnapshot(long peer) {
         if (status().isLeader() && !dependencies.state().isCorrupt()) {
+            // The peer drops a snapshot that is not newer than its store, and asks again.
+            applier.tell(Applier.FlushDue.INSTANCE);
             corruptPeers.add(peer);
             effects.senders.startIfIdle(peer);
         }
