@@ -382,9 +382,9 @@ public final class Node {
     private void addShutdownTasks(MemberApi member, ApiServer clients) {
         var shutdown = CoordinatedShutdown.get(system);
         shutdown.addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leadership", () -> {
-            boolean serving = listeners.isServing();
+            boolean started = listeners.isServing() || startHost.hasBegunWarmUp();
             listeners.reportNotReady(clients);
-            return serving ? prepareStop(member) : CompletableFuture.completedFuture(Done.getInstance());
+            return started ? prepareStop(member) : CompletableFuture.completedFuture(Done.getInstance());
         });
         shutdown.addTask(
                 CoordinatedShutdown.PhaseServiceUnbind(), "clients", () -> listeners.closeClients(member, clients));
@@ -399,7 +399,7 @@ public final class Node {
 
     private void shutDown() {
         stopping = true;
-        startHost.endWarmUp();
+        startHost.onShutdown();
         log.atInfo()
                 .addKeyValue("name", config.name())
                 .addKeyValue("data-dir", config.dataDir())

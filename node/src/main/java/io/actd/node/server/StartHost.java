@@ -43,6 +43,7 @@ final class StartHost implements StartDriver.Host {
 
     private final NodeConfig config;
     private final TcpNetwork network;
+    private volatile boolean shuttingDown;
     private final HostProcess process;
     private final MemoryBudgets memory;
     private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
@@ -114,8 +115,19 @@ final class StartHost implements StartDriver.Host {
         }
     }
 
+    /** Returns whether a warm-up has begun, which it does only on a member that takes full part in its cluster. */
+    synchronized boolean hasBegunWarmUp() {
+        return warmUpThread != null;
+    }
+
+    /** Ends the warm-up of a member that shuts down, and keeps that member from starting to serve. */
+    void onShutdown() {
+        shuttingDown = true;
+        endWarmUp();
+    }
+
     /** Interrupts the warm-up, or prevents it. Returns its thread without waiting for it; null if there is none. */
-    synchronized @Nullable Thread endWarmUp() {
+    private synchronized @Nullable Thread endWarmUp() {
         if (!warmUpEnded && warmUpThread != null) warmUpThread.interrupt();
         warmUpEnded = true;
         return warmUpThread;
@@ -124,7 +136,7 @@ final class StartHost implements StartDriver.Host {
     @Override
     public void serve() {
         endWarmUp();
-        serving.complete(null);
+        if (!shuttingDown) serving.complete(null);
     }
 
     @Override
