@@ -176,6 +176,7 @@ final class ClusterReport {
         var conditions = new StringJoiner(", ").setEmptyValue("healthy");
         if (!member.getReachable()) conditions.add(name(member).isEmpty() ? "not started" : "unreachable");
         else if (member.getVersion().isEmpty()) conditions.add("not responding");
+        if (member.getStarting()) conditions.add("starting");
         if (member.getStopping()) conditions.add("stopping");
         if (managed.getDrainedList().contains(name(member))) conditions.add("draining");
         if (!member.getProblem().isEmpty()) conditions.add(member.getProblem());

@@ -50,7 +50,7 @@ class ClusterReportTest {
         managed().addDrained("m3");
         down(10, true).setZone("b").setPekkoState("Absent");
         up(1, false).setZone("a").setPekkoState("Up");
-        up(2, false).setAppliedIndex(7);
+        up(2, false).setAppliedIndex(7).setStarting(true);
         up(3, false).setStopping(true);
         up(4, true).setProblem("its disk is full");
         down(5, true).setReachable(true);
@@ -62,7 +62,7 @@ class ClusterReportTest {
 
                 NAME  ROLE     ZONE  HEALTH              LAG  VERSION  PEKKO   ID
                 m1    leader   a     healthy             0    1.0.0    Up      1
-                m2    voter    -     healthy             3    1.0.0    -       2
+                m2    voter    -     starting            3    1.0.0    -       2
                 m3    voter    -     stopping, draining  0    1.0.0    -       3
                 m4    replica  -     its disk is full    0    1.0.0    -       4
                 m5    replica  -     not responding      -    -        -       5

@@ -20,8 +20,8 @@ export const sortedMembers = ({ members }) => members.toSorted((a, b) => (a.memb
 export const memberName = (status, id) => status.members.find(({ member }) => member.ID === id)?.member.name || hexId(id);
 
 /** Returns what is wrong with a member; empty if it is healthy. */
-const conditions = ({ managed }, { member, reachable, stopping, problem }) =>
-  [!reachable && 'Unreachable', stopping && 'Stopping', managed?.drained?.includes(member.name) && 'Draining', problem].filter(Boolean);
+const conditions = ({ managed }, { member, reachable, starting, stopping, problem }) =>
+  [!reachable && 'Unreachable', starting && 'Starting', stopping && 'Stopping', managed?.drained?.includes(member.name) && 'Draining', problem].filter(Boolean);
 
 /** Returns the tone and the sentence that sum up a ClusterStatus and any findings. */
 export function health(status, findings) {
