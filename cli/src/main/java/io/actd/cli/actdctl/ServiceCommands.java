@@ -47,7 +47,7 @@ final class ServiceCommands extends CommandGroup {
     @Command(
             name = "register",
             customSynopsis = "NAME HOST:PORT",
-            description = "Registers an instance. With a check, it is published only " + "while the check passes.",
+            description = "Registers an instance. With a check, it is published only while the check passes.",
             footer = {
                 "",
                 "Examples:",
