@@ -8,6 +8,7 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.extension.Change;
 import io.actd.protocol.extension.ChangesRequest;
+import io.actd.protocol.extension.ChangesRequestOrBuilder;
 import io.actd.protocol.extension.ChangesResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.statemachine.operation.Permissions;
@@ -21,6 +22,8 @@ public record Changes(ChangesRequest request) implements Query {
     private static final int DEFAULT_LIMIT = 1000;
     private static final int MAX_LIMIT = 10_000;
     private static final int MAX_REVISIONS = 1000;
+    private static final int MAX_EXCLUDED_PREFIXES = 64;
+    private static final int MAX_PREFIX_BYTES = 1024;
     private static final int TOKEN_BYTES = Long.BYTES + Integer.BYTES;
 
     @Override
@@ -43,6 +46,14 @@ public record Changes(ChangesRequest request) implements Query {
         invalid.throwIf(request.getAfterRevision() < 0 || to < 0, "a revision is negative");
         invalid.throwIf(to > 0 && request.getAfterRevision() > to, "the period ends before it begins");
         invalid.throwIf(tokenBytes != 0 && tokenBytes != TOKEN_BYTES, "page_token is malformed");
+        invalid.throwIf(
+                request.getExcludePrefixesCount() > MAX_EXCLUDED_PREFIXES,
+                "at most " + MAX_EXCLUDED_PREFIXES + " prefixes can be excluded");
+        for (var prefix : request.getExcludePrefixesList()) {
+            invalid.throwIf(
+                    prefix.isEmpty() || prefix.size() > MAX_PREFIX_BYTES,
+                    "an excluded prefix must have 1 to " + MAX_PREFIX_BYTES + " bytes");
+        }
     }
 
     @Override
@@ -73,12 +84,15 @@ public record Changes(ChangesRequest request) implements Query {
 
         var history = new RangeHistory(state.store(), KeyRange.of(request.getKey(), request.getRangeEnd()));
         int limit = limit(request.getLimit());
+        var filter = new RangeHistory.Filter(request.getDeletesOnly(), new Prefixes(request.getExcludePrefixesList()));
         var page = request.getByRevision()
                 ? history.revisions(
-                        after.main(), before.main(), request.getNewestFirst(), Math.min(limit, MAX_REVISIONS))
-                : history.changes(after, before, request.getNewestFirst(), limit);
-        var response =
-                ChangesResponse.newBuilder().setHeader(state.header(revision)).setCompactRevision(compacted);
+                        after.main(), before.main(), filter, request.getNewestFirst(), Math.min(limit, MAX_REVISIONS))
+                : history.changes(after, before, filter, request.getNewestFirst(), limit);
+        var response = ChangesResponse.newBuilder()
+                .setHeader(state.header(revision))
+                .setCompactRevision(compacted)
+                .setFiltered(hasFilter(request));
         for (var event : page.events()) {
             var change = Change.newBuilder()
                     .setEvent(request.getKeysOnly() ? withoutValues(event) : event)
@@ -95,6 +109,11 @@ public record Changes(ChangesRequest request) implements Query {
             response.setNextPageToken(ByteString.copyFrom(token.array()));
         }
         return Result.of(response);
+    }
+
+    /** Returns whether a request omits some changes of its range. */
+    public static boolean hasFilter(ChangesRequestOrBuilder request) {
+        return request.getDeletesOnly() || request.getExcludePrefixesCount() > 0;
     }
 
     private static Event withoutValues(Event event) {

@@ -44,6 +44,9 @@ final class RangeHistory {
         }
     }
 
+    /** The changes that a page omits. It needs only the index, so an omitted change is never read. */
+    record Filter(boolean deletesOnly, Prefixes excluded) {}
+
     /**
      * One page of changes.
      *
@@ -119,15 +122,15 @@ final class RangeHistory {
     }
 
     /** Returns the first changes between two positions, both exclusive: at most {@code limit}, and about {@link #PAGE_BYTES}. */
-    Page changes(Position after, Position before, boolean newestFirst, int limit) {
-        var found = firstChanges(after, before, newestFirst, limit + 1);
+    Page changes(Position after, Position before, Filter filter, boolean newestFirst, int limit) {
+        var found = firstChanges(after, before, filter, newestFirst, limit + 1);
         var events = events(found, limit, after.main);
         return new Page(events, List.of(), events.size() < found.size() ? found.get(events.size() - 1).position : null);
     }
 
     /** Like {@link #changes}, with the first change and a summary of each revision in {@code (after, to]}. */
-    Page revisions(long after, long to, boolean newestFirst, int limit) {
-        var found = firstRevisions(after, to, newestFirst, limit + 1);
+    Page revisions(long after, long to, Filter filter, boolean newestFirst, int limit) {
+        var found = firstRevisions(after, to, filter, newestFirst, limit + 1);
         var events = events(found.stream().map(counter -> counter.first).toList(), limit, after);
         var summaries = found.stream()
                 .limit(events.size())
@@ -139,15 +142,17 @@ final class RangeHistory {
     }
 
     /** A revision that is dropped for a better one cannot return, so the counts of those that remain are complete. */
-    private List<RevisionCounter> firstRevisions(long after, long to, boolean newestFirst, int limit) {
+    private List<RevisionCounter> firstRevisions(long after, long to, Filter filter, boolean newestFirst, int limit) {
         Comparator<Long> order = newestFirst ? Comparator.reverseOrder() : Comparator.naturalOrder();
         var best = new TreeMap<Long, RevisionCounter>(order);
         for (var keys = newestFirst ? slice.descending() : slice.ascending(); keys.next(); ) {
             var history = keys.history();
             int first = history.find(after) + 1;
             int last = history.find(to);
+            if (first > last || filter.excluded.matches(keys.key())) continue;
             for (int i = 0; i <= last - first; i++) {
                 int at = newestFirst ? last - i : first + i;
+                if (filter.deletesOnly && !history.isTombstone(at)) continue;
                 long revision = history.main(at);
                 if (best.size() == limit && order.compare(revision, best.lastKey()) > 0) break;
                 var change = new Change(new Position(revision, history.sub(at)), history, at);
@@ -187,7 +192,7 @@ final class RangeHistory {
         return events;
     }
 
-    private List<Change> firstChanges(Position after, Position before, boolean newestFirst, int limit) {
+    private List<Change> firstChanges(Position after, Position before, Filter filter, boolean newestFirst, int limit) {
         Comparator<Change> ascending = Comparator.comparing(Change::position);
         var order = newestFirst ? ascending.reversed() : ascending;
         var best = new PriorityQueue<>(order.reversed());
@@ -196,8 +201,10 @@ final class RangeHistory {
             var history = keys.history();
             int first = history.find(after.main - 1) + 1;
             int last = history.find(before.main);
+            if (first > last || filter.excluded.matches(keys.key())) continue;
             for (int i = 0; i <= last - first; i++) {
                 int at = newestFirst ? last - i : first + i;
+                if (filter.deletesOnly && !history.isTombstone(at)) continue;
                 var change = new Change(new Position(history.main(at), history.sub(at)), history, at);
                 if (change.position.compareTo(after) <= 0 || change.position.compareTo(before) >= 0) continue;
                 if (best.size() == limit && order.compare(change, Objects.requireNonNull(best.peek())) > 0) break;

@@ -19,6 +19,7 @@ import io.actd.protocol.mvcc.Event;
 import io.actd.statemachine.StateMachineFixture;
 import io.actd.statemachine.testkit.Operations;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AutoClose;
@@ -84,6 +85,31 @@ class ChangesTest {
                             .setLimit(limit)
                             .setNewestFirst(true)));
         }
+
+        var deletes = expected.stream()
+                .filter(event -> event.getType() == Event.EventType.DELETE)
+                .filter(event -> !event.getKv().getKey().toStringUtf8().matches("d.|f1"))
+                .toList();
+        var filtered = request().setToRevision(300).setLimit(7).setDeletesOnly(true);
+        for (var prefix : List.of("f1", "d1", "d", "g1x")) filtered.addExcludePrefixes(bytes(prefix));
+        assertEquals(deletes, all(filtered.clone()));
+        assertEquals(deletes.reversed(), all(filtered.setNewestFirst(true)));
+    }
+
+    @Test
+    void filters_applyBeforeTheLimitAndTheSummaries() {
+        machine.txn(txn(op(put("d/1", "v")), op(put("d/2", "v")), op(put("e/busy", "v"))));
+        machine.txn(txn(op(delete("d/", "f")), op(put("g", "v"))));
+        for (int i = 0; i < 10; i++) machine.put("e/busy", "v");
+        var quiet = request().setNewestFirst(true).addExcludePrefixes(bytes("e/"));
+
+        var page = page(quiet.clone().setLimit(1));
+        assertEquals(bytes("g"), page.getChanges(0).getEvent().getKv().getKey());
+        assertEquals(
+                List.of(true, false),
+                List.of(page.getFiltered(), page(request()).getFiltered()));
+        assertEquals(List.of("d/1 * [1, 0, 2]", "d/1 d/* [2, 0, 0]"), summaries(quiet.clone()));
+        assertEquals(List.of("d/1 d/* [0, 0, 2]"), summaries(quiet.setDeletesOnly(true)));
     }
 
     @Test
@@ -120,6 +146,9 @@ class ChangesTest {
         assertEquals(EtcdError.FUTURE_REVISION, errorOf(ask(request().setToRevision(9))));
         assertEquals(EtcdError.KEY_NOT_PROVIDED, errorOf(ask(request().clearKey())));
         assertEquals(EtcdError.INVALID_REQUEST, errorOf(ask(request().setPageToken(bytes("x")))));
+        for (var prefixes :
+                List.of(List.of(bytes("")), List.of(bytes("x".repeat(1025))), Collections.nCopies(65, bytes("x"))))
+            assertEquals(EtcdError.INVALID_REQUEST, errorOf(ask(request().addAllExcludePrefixes(prefixes))));
         assertEquals(
                 EtcdError.INVALID_REQUEST,
                 errorOf(ask(request().setAfterRevision(2).setToRevision(1))));

@@ -20,7 +20,8 @@ class AuditedFieldsTest {
 
     /** These only select or shape the response, or refine a comparison. */
     private static final Set<String> UNIMPORTANT = Set.of("""
-            after_index allow_steps backup_age_millis by_revision cancel_request count_only create_revision delimiter filters fragment
+            after_index allow_steps backup_age_millis by_revision cancel_request count_only create_revision deletes_only delimiter
+            exclude_prefixes filters fragment
             holders_only hot_keys ignore_lease ignore_value keys_only limit linearizable max_create_revision max_mod_revision member_id
             min_create_revision min_mod_revision mod_revision newest_first order page_token prev_kv progress_notify progress_request
             result rev samples_after serializable show_managed_fields show_secrets sort_order sort_target target values watch_id
