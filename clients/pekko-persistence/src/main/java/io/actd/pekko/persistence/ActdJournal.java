@@ -3,7 +3,6 @@ package io.actd.pekko.persistence;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import io.actd.client.AsyncStore;
-import io.actd.client.Bytes;
 import io.actd.client.Condition;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
@@ -28,17 +26,17 @@ import scala.jdk.javaapi.FutureConverters;
 
 /**
  * A journal that keeps events in the store, for moderate loads: {@code pekko.persistence.journal.plugin =
- * actd.journal}. It accepts a write only if its sequence numbers are higher than all earlier ones, so if two actors
- * share a persistence ID, one of them fails at once. {@link ActdReadJournal} queries the events.
+ * actd.journal}. It accepts a write only if it continues the stored events. So if two actors share a persistence ID,
+ * one of them fails at once, and so does an actor whose entity {@link EventSourcedCleanup} has deleted.
+ * {@link ActdReadJournal} queries the events.
  */
 public final class ActdJournal extends AsyncWriteJournal {
-    /** etcd rejects transactions with more than 128 operations. */
-    private static final int DELETES_PER_TXN = 100;
-
     private final AsyncStore store;
     private final Serialization serialization;
     private final JournalKeys keys;
     private final EventReader reader;
+    private final EventDeleter deleter;
+    private final SequenceGaps gaps = new SequenceGaps();
 
     /** A restarted actor must recover the events that its predecessor is still writing. */
     private final PerIdSequencer sequencer = new PerIdSequencer();
@@ -51,110 +49,86 @@ public final class ActdJournal extends AsyncWriteJournal {
         this.serialization = SerializationExtension.get(system);
         this.keys = new JournalKeys(shared.prefix());
         this.reader = new EventReader(store, keys, serialization);
+        this.deleter = new EventDeleter(store, keys);
     }
 
     @Override
     public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> messages) {
         var results = new ArrayList<Optional<Exception>>();
         var writes = new ArrayList<EventBatch.Write>();
-        String id = ""; // the same in all messages
+        var first = messages.iterator().next();
+        var id = first.persistenceId(); // the same in all messages
+        long previous = gaps.previous(id, first.lowestSequenceNr());
+        long written = previous;
         for (var message : messages) {
-            id = message.persistenceId();
             try {
                 writes.add(EventBatch.Write.of(message, serialization, System.currentTimeMillis()));
+                written = message.highestSequenceNr();
                 results.add(Optional.empty());
             } catch (Exception e) { // Scala also throws checked ones
                 results.add(Optional.of(e)); // Pekko rejects these events, and continues
             }
+            gaps.set(id, written, message.highestSequenceNr());
         }
-        return FutureConverters.asScala(writeAll(id, EventBatch.split(writes)).thenApply(done -> results));
+        return FutureConverters.asScala(
+                writeAll(EventBatch.split(id, previous, writes), id).thenApply(done -> results));
     }
 
-    private CompletionStage<@Nullable Void> writeAll(String id, List<EventBatch> batches) {
+    private CompletionStage<@Nullable Void> writeAll(List<EventBatch> batches, String id) {
         return sequencer.then(id, () -> {
             CompletionStage<@Nullable Void> done = completedStage(null);
-            for (var batch : batches) done = done.thenCompose(before -> write(id, batch, batch.firstSequence() == 1));
+            for (var batch : batches) done = done.thenCompose(before -> write(batch));
             return done;
         });
     }
 
-    /** @param newId whether the ID is expected to have no events yet; a wrong guess costs a second transaction */
-    private CompletionStage<@Nullable Void> write(String id, EventBatch batch, boolean newId) {
-        var highest = keys.highest(id);
-        long first = batch.firstSequence();
-        var last = batch.lastWrite();
-        // A comparison of the value fails if the key does not exist.
-        var unwritten = newId
-                ? highest.isAbsent()
-                : new Condition(
-                        highest, Condition.Target.VALUE, Condition.Operator.LESS, 0, Bytes.of(JournalKeys.hex(first)));
-        return store.when(unwritten)
-                .then(batch.puts(keys, id, newId))
-                .otherwise(Op.get(Keys.key(keys.events(id).at(last.last()))), Op.get(highest))
+    private CompletionStage<@Nullable Void> write(EventBatch batch) {
+        var txn = batch.txn(keys);
+        return store.when(txn.conditions().toArray(Condition[]::new))
+                .then(txn.then().toArray(Op[]::new))
                 .idempotent()
                 .commit()
-                .thenCompose(done -> {
+                .thenCompose(done -> done.succeeded() ? completedStage(null) : onConflict(batch));
+    }
+
+    private CompletionStage<@Nullable Void> onConflict(EventBatch batch) {
+        var id = batch.id();
+        var last = batch.lastWrite();
+        return store.when()
+                .then(Op.get(Keys.key(keys.events(id).at(last.last()))), Op.get(keys.highest(id)))
+                .commit()
+                .thenCompose(found -> {
                     // The key already has this value if the first response was lost.
-                    if (done.succeeded()
-                            || done.getResult(0).first().map(KeyValue::value).equals(Optional.of(last.value())))
+                    if (found.getResult(0).first().map(KeyValue::value).equals(Optional.of(last.value())))
                         return completedStage(null);
-                    var stored = done.getResult(1);
-                    if (JournalKeys.sequence(stored) < first)
-                        return write(id, batch, stored.first().isEmpty());
-                    throw new ConcurrentModificationException(
-                            "another writer has written events of " + id + " from " + first + " on");
+                    long highest = JournalKeys.sequence(found.getResult(1));
+                    if (highest == 0 && batch.previous() == 0)
+                        return deleter.completeDeleteAll(id).thenCompose(done -> write(batch));
+                    throw new ConcurrentModificationException("the journal of " + id + " ends at sequence number "
+                            + highest + ", not at " + batch.previous() + ": "
+                            + (highest > batch.previous()
+                                    ? "another writer has written events"
+                                    : "the entity was deleted, or the actor has skipped sequence numbers"));
                 });
     }
 
+    /** @param from the sequence number of the snapshot from which the actor recovers; 0 for none */
     @Override
     public Future<Long> doAsyncReadHighestSequenceNr(String id, long from) {
-        return FutureConverters.asScala(sequencer.then(id, () -> reader.highest(id)));
+        var snapshot = Op.get(Keys.key(keys.snapshots(id).at(from))).countOnly();
+        var read = store.when().then(Op.get(keys.highest(id)), snapshot);
+        return FutureConverters.asScala(sequencer.then(id, read::commit).thenApply(found -> {
+            long highest = JournalKeys.sequence(found.getResult(0));
+            // If neither exists, the entity was deleted after the actor had loaded the snapshot.
+            boolean exists = highest > 0 || found.getResult(1).count() > 0;
+            gaps.set(id, highest, exists ? from : 0);
+            return highest;
+        }));
     }
 
     @Override
     public Future<@Nullable Void> doAsyncDeleteMessagesTo(String id, long to) {
-        return FutureConverters.asScala(deleteTo(id, to));
-    }
-
-    private CompletionStage<@Nullable Void> deleteTo(String id, long to) {
-        var deleted = keys.deleted(id);
-        return store.when()
-                .then(Op.get(keys.highest(id)), Op.get(deleted))
-                .commit()
-                .thenCompose(known -> {
-                    long highest = JournalKeys.sequence(known.getResult(0));
-                    var before = known.getResult(1);
-                    long end = Math.max(JournalKeys.sequence(before), Math.min(to, highest));
-                    long seen = before.first().map(KeyValue::modRevision).orElse(0L);
-                    return store.when(deleted.hasModRevision(seen))
-                            .then(
-                                    Op.put(deleted.from(), Bytes.of(JournalKeys.hex(end))),
-                                    Op.delete(keys.events(id).between(0, end)))
-                            .idempotent()
-                            .commit()
-                            .thenCompose(done -> done.succeeded() ? deleteTagEntries(id, end) : deleteTo(id, to));
-                });
-    }
-
-    /** Deletes the lists of tags last, so that the next deletion completes one that was interrupted. */
-    private CompletionStage<@Nullable Void> deleteTagEntries(String id, long to) {
-        var tagLists = keys.tagsOf(id).between(0, to);
-        return store.getAll(tagLists).thenCompose(found -> {
-            CompletionStage<@Nullable Void> done = completedStage(null);
-            if (found.keyValues().isEmpty()) return done;
-            var entries = found.keyValues().stream()
-                    .flatMap(list -> Stream.of(list.asString().split(JournalKeys.SEPARATOR, -1)))
-                    .distinct()
-                    .map(tag -> keys.tagIndex(tag, id).between(0, to));
-            var deletes =
-                    Stream.concat(entries, Stream.of(tagLists)).map(Op::delete).toList();
-            for (int i = 0; i < deletes.size(); i += DELETES_PER_TXN) {
-                var some = deletes.subList(i, Math.min(i + DELETES_PER_TXN, deletes.size()));
-                var txn = store.when().then(some.toArray(Op[]::new)).idempotent();
-                done = done.thenCompose(before -> txn.commit()).thenApply(result -> null);
-            }
-            return done;
-        });
+        return FutureConverters.asScala(deleter.deleteTo(id, to));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.actd.pekko.persistence;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
+import io.actd.client.Condition;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.pekko.ActdStore;
@@ -67,7 +68,7 @@ public final class ActdReadJournal
         this.adapters = Persistence.get(system).adaptersFor(writePlugin);
     }
 
-    /** The IDs that have ever had an event, each once, in the order of their first events. */
+    /** The IDs that have had an event, in the order of their first events. Only {@link EventSourcedCleanup} removes one. */
     @Override
     public Source<String, NotUsed> currentPersistenceIds() {
         return feed.current(Keys.prefix(keys.idIndex()), 0).map(this::persistenceId);
@@ -95,22 +96,32 @@ public final class ActdReadJournal
         return eventsUpTo(feed.live(keys.highest(id), 0), id, from, to);
     }
 
-    /** For each new highest sequence number, reads the events since the previous one. */
+    /** The events of one entity that a query reads next. */
+    private record Unread(Condition entity, Range range) {}
+
+    /**
+     * For each new highest sequence number, reads the events since the previous one. If the entity was deleted and
+     * created again, it starts again at {@code from}.
+     */
     private Source<EventEnvelope, NotUsed> eventsUpTo(
             Source<KeyValue, NotUsed> highest, String id, long from, long to) {
         if (Math.max(1, from) > to) return Source.empty();
-        return highest.map(JournalKeys::sequence)
-                .conflate(Math::max)
-                .takeWhile(sequence -> sequence < to, true)
-                .scan(Range.EMPTY, (read, sequence) -> new Range(Math.max(from, read.to() + 1), Math.min(sequence, to)))
-                .flatMapConcat(range -> Source.unfoldAsync(range, rest -> nextPage(id, rest)))
+        return highest.conflate((older, newer) -> newer)
+                .takeWhile(stored -> JournalKeys.sequence(stored) < to, true)
+                .scan(new Unread(keys.highest(id).isAbsent(), Range.EMPTY), (read, stored) -> {
+                    var entity = keys.sameEntity(id, stored);
+                    long next = entity.equals(read.entity) ? Math.max(from, read.range.to() + 1) : from;
+                    return new Unread(entity, new Range(next, Math.min(JournalKeys.sequence(stored), to)));
+                })
+                .flatMapConcat(unread -> Source.unfoldAsync(unread.range, rest -> nextPage(id, rest, unread.entity)))
                 .mapConcat(events -> events)
                 .mapConcat(event -> envelopes(event, event.sequenceNr()));
     }
 
-    private CompletionStage<Optional<Pair<Range, List<PersistentRepr>>>> nextPage(String id, Range range) {
+    private CompletionStage<Optional<Pair<Range, List<PersistentRepr>>>> nextPage(
+            String id, Range range, Condition entity) {
         if (range.isEmpty()) return completedStage(Optional.empty());
-        return reader.page(id, range).thenApply(page -> Optional.of(Pair.create(page.rest(), page.events())));
+        return reader.page(id, range, entity).thenApply(page -> Optional.of(Pair.create(page.rest(), page.events())));
     }
 
     /**
@@ -134,22 +145,24 @@ public final class ActdReadJournal
     }
 
     private Source<EventEnvelope, NotUsed> tagged(Source<KeyValue, NotUsed> index, String tag, long after) {
-        return index.mapAsync(
-                        PARALLELISM, stored -> load(TagEntry.parse(keys, tag, stored), stored.modRevision(), after))
-                .mapConcat(envelopes -> envelopes);
+        return index.mapAsync(PARALLELISM, stored -> load(tag, stored, after)).mapConcat(envelopes -> envelopes);
     }
 
-    private CompletionStage<List<EventEnvelope>> load(TagEntry entry, long revision, long after) {
-        return reader.events(entry).thenApply(events -> {
-            var envelopes = new ArrayList<EventEnvelope>();
-            for (var event : events) {
-                int position = Collections.binarySearch(entry.sequences(), event.sequenceNr());
-                if (position < 0) continue;
-                long offset = TagOffset.of(revision, position);
-                if (offset > after) envelopes.addAll(envelopes(event, offset));
-            }
-            return envelopes;
-        });
+    private CompletionStage<List<EventEnvelope>> load(String tag, KeyValue stored, long after) {
+        var entry = TagEntry.parse(keys, tag, stored);
+        long revision = stored.modRevision();
+        // Once the entry is deleted, its sequence numbers may belong to a new entity with the same ID.
+        return reader.events(entry, Keys.key(stored.key()).hasModRevision(revision))
+                .thenApply(events -> {
+                    var envelopes = new ArrayList<EventEnvelope>();
+                    for (var event : events) {
+                        int position = Collections.binarySearch(entry.sequences(), event.sequenceNr());
+                        if (position < 0) continue;
+                        long offset = TagOffset.of(revision, position);
+                        if (offset > after) envelopes.addAll(envelopes(event, offset));
+                    }
+                    return envelopes;
+                });
     }
 
     /** If an adapter splits the event, only the last part has its offset, so that a restart skips no part. */

@@ -7,6 +7,7 @@ import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.StoreException;
 import io.actd.pekko.ActdStore;
+import io.actd.pekko.persistence.JournalKeys.Numbered;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
 
     private final AsyncStore store;
     private final Serialization serialization;
-    private final String prefix;
+    private final JournalKeys layout;
 
     /** Called by Pekko. */
     public ActdSnapshotStore() {
@@ -38,28 +39,22 @@ public final class ActdSnapshotStore extends SnapshotStore {
         var shared = ActdStore.get(system);
         this.store = shared.store().async();
         this.serialization = SerializationExtension.get(system);
-        this.prefix = shared.prefix() + "snapshot/";
+        this.layout = new JournalKeys(shared.prefix());
     }
 
-    private String key(String id, long sequence) {
-        return prefix + id + "\0" + "%016x".formatted(sequence);
+    private Keys range(String id, SnapshotSelectionCriteria criteria) {
+        return layout.snapshots(id).between(Math.max(0, criteria.minSequenceNr()), criteria.maxSequenceNr());
     }
 
-    private static long sequence(KeyValue keyValue) {
-        var key = keyValue.key().toString();
-        return Long.parseLong(key.substring(key.length() - 16), 16);
-    }
-
-    private Keys range(String id, long from, long to) {
-        var end = to == Long.MAX_VALUE ? prefix + id + "\0g" : key(id, to + 1);
-        return Keys.range(Bytes.of(key(id, Math.max(0, from))), Bytes.of(end));
+    private Bytes key(SnapshotMetadata metadata) {
+        return layout.snapshots(metadata.persistenceId()).at(metadata.sequenceNr());
     }
 
     @Override
     public Future<Optional<SelectedSnapshot>> doLoadAsync(String id, SnapshotSelectionCriteria criteria) {
         if (criteria.maxSequenceNr() < criteria.minSequenceNr())
             return FutureConverters.asScala(CompletableFuture.completedStage(Optional.empty()));
-        var keys = range(id, criteria.minSequenceNr(), criteria.maxSequenceNr());
+        var keys = range(id, criteria);
         return FutureConverters.asScala(
                 store.get(Op.get(keys).keysOnly()).thenCompose(found -> newest(id, found.keyValues(), criteria)));
     }
@@ -72,7 +67,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
         return store.get(Op.get(Keys.key(candidate.key()))).thenCompose(found -> {
             var payload = found.first().map(keyValue -> Payload.of(keyValue.value()));
             var metadata = new SnapshotMetadata(
-                    id, sequence(candidate), payload.map(Payload::time).orElse(0L));
+                    id, Numbered.sequence(candidate), payload.map(Payload::time).orElse(0L));
             if (payload.isEmpty() || !criteria.matches(metadata)) return newest(id, others, criteria);
             var snapshot = (Snapshot) payload.get().object(serialization);
             var extra = payload.get().metadata();
@@ -88,7 +83,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
             payload = payload.withMetadata(
                     Payload.of(serialization, "", 0, metadata.metadata().get()));
         var value = payload.bytes();
-        var key = Bytes.of(key(metadata.persistenceId(), metadata.sequenceNr()));
+        var key = key(metadata);
         return FutureConverters.asScala(
                 store.when().then(Op.put(key, value)).idempotent().commit().handle((done, failure) -> {
                     if (failure == null) return null;
@@ -107,7 +102,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
 
     @Override
     public Future<@Nullable Void> doDeleteAsync(SnapshotMetadata metadata) {
-        var key = key(metadata.persistenceId(), metadata.sequenceNr());
+        var key = Keys.key(key(metadata));
         return FutureConverters.asScala(
                 store.when().then(Op.delete(key)).idempotent().commit().thenApply(done -> null));
     }
@@ -116,7 +111,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
     public Future<@Nullable Void> doDeleteAsync(String id, SnapshotSelectionCriteria criteria) {
         if (criteria.maxSequenceNr() < criteria.minSequenceNr())
             return FutureConverters.asScala(CompletableFuture.completedStage(null));
-        var keys = range(id, criteria.minSequenceNr(), criteria.maxSequenceNr());
+        var keys = range(id, criteria);
         if (criteria.maxTimestamp() == Long.MAX_VALUE && criteria.minTimestamp() <= 0)
             return FutureConverters.asScala(
                     store.when().then(Op.delete(keys)).idempotent().commit().thenApply(done -> null));
@@ -124,7 +119,9 @@ public final class ActdSnapshotStore extends SnapshotStore {
             CompletionStage<@Nullable Void> all = CompletableFuture.completedStage(null);
             for (var keyValue : found.keyValues()) {
                 var metadata = new SnapshotMetadata(
-                        id, sequence(keyValue), Payload.of(keyValue.value()).time());
+                        id,
+                        Numbered.sequence(keyValue),
+                        Payload.of(keyValue.value()).time());
                 if (!criteria.matches(metadata)) continue;
                 var one = Keys.key(keyValue.key());
                 all = all.thenCompose(before ->

@@ -1,6 +1,7 @@
 package io.actd.pekko.persistence;
 
 import io.actd.client.Bytes;
+import io.actd.client.Condition;
 import io.actd.client.Op;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,11 +16,14 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** Consecutive atomic writes of one persistence ID that fit in one transaction, together with their index entries. */
 final class EventBatch {
-    /** etcd allows 128 operations. Three are needed for the highest sequence number, the list of tags and the ID. */
-    private static final int MAX_WRITES_AND_TAGS = 125;
+    /** The default of {@code --max-txn-ops}. */
+    static final int MAX_OPS = 128;
 
-    /** etcd allows 1.5 MiB. */
-    private static final int MAX_BYTES = 1 << 20;
+    /** The default of {@code --max-request-bytes} is 1.5 MiB. */
+    static final int MAX_BYTES = 1 << 20;
+
+    /** Three operations are needed for the highest sequence number, the list of tags and the ID. */
+    private static final int MAX_WRITES_AND_TAGS = MAX_OPS - 3;
 
     private static final int MAX_BYTES_PER_SEQUENCE = 20;
 
@@ -28,7 +32,7 @@ final class EventBatch {
      *
      * @param tags the sequence numbers of the events that have each tag
      */
-    record Write(long first, long last, Bytes value, Map<String, List<Long>> tags) {
+    record Write(long last, Bytes value, Map<String, List<Long>> tags) {
         /** Throws if an event cannot be serialized, or if the write exceeds the limits of the tag index. */
         static Write of(AtomicWrite write, Serialization serialization, long timeMillis) {
             var events = new ArrayList<PersistentRepr>();
@@ -45,7 +49,7 @@ final class EventBatch {
             check(tags);
             var untagged = new AtomicWrite(CollectionConverters.asScala(events).toList());
             var value = Bytes.of(serialization.serialize(untagged).get());
-            return new Write(write.lowestSequenceNr(), write.highestSequenceNr(), value, tags);
+            return new Write(write.highestSequenceNr(), value, tags);
         }
 
         private static void check(Map<String, List<Long>> tags) {
@@ -70,16 +74,27 @@ final class EventBatch {
         }
     }
 
+    private final String id;
+    private final long previous;
     private final List<Write> writes = new ArrayList<>();
     private final Map<String, List<Long>> tags = new TreeMap<>();
     private long bytes;
 
+    private EventBatch(String id, long previous) {
+        this.id = id;
+        this.previous = previous;
+    }
+
     /** Splits writes into as few batches as possible, in order. */
-    static List<EventBatch> split(List<Write> writes) {
+    static List<EventBatch> split(String id, long previous, List<Write> writes) {
         var batches = new ArrayList<EventBatch>();
+        EventBatch batch = null;
         for (var write : writes) {
-            if (batches.isEmpty() || !batches.get(batches.size() - 1).hasRoomFor(write)) batches.add(new EventBatch());
-            batches.get(batches.size() - 1).add(write);
+            if (batch == null || !batch.hasRoomFor(write)) {
+                batch = new EventBatch(id, batch == null ? previous : batch.lastWrite().last);
+                batches.add(batch);
+            }
+            batch.add(write);
         }
         return batches;
     }
@@ -97,24 +112,33 @@ final class EventBatch {
                 tags.computeIfAbsent(tag, absent -> new ArrayList<>()).addAll(sequences));
     }
 
-    long firstSequence() {
-        return writes.get(0).first;
+    String id() {
+        return id;
+    }
+
+    /** The sequence number at which the journal must end before this batch; 0 if the ID must have no events yet. */
+    long previous() {
+        return previous;
     }
 
     Write lastWrite() {
         return writes.get(writes.size() - 1);
     }
 
-    /** @param newId whether these are the first events of the persistence ID */
-    Op[] puts(JournalKeys keys, String id, boolean newId) {
+    /** Writes the batch if it continues the stored events. A new entity also requires that no tags of a deleted one remain. */
+    Op.Txn txn(JournalKeys keys) {
+        var highest = keys.highest(id);
+        List<Condition> conditions = previous == 0
+                ? List.of(highest.isAbsent(), keys.tagsOf(id).all().isAbsent())
+                : List.of(highest.hasValue(JournalKeys.hex(previous)));
         long last = lastWrite().last;
         var puts = new ArrayList<Op>();
         for (var write : writes) puts.add(Op.put(keys.events(id).at(write.last), write.value));
-        puts.add(Op.put(keys.highest(id).from(), Bytes.of(JournalKeys.hex(last))));
+        puts.add(Op.put(highest.from(), Bytes.of(JournalKeys.hex(last))));
         tags.forEach((tag, sequences) -> puts.add(new TagEntry(id, last, sequences).put(keys, tag)));
         if (!tags.isEmpty())
             puts.add(Op.put(keys.tagsOf(id).at(last), Bytes.of(String.join(JournalKeys.SEPARATOR, tags.keySet()))));
-        if (newId) puts.add(Op.put(keys.idIndex().concat(id), Bytes.EMPTY));
-        return puts.toArray(Op[]::new);
+        if (previous == 0) puts.add(Op.put(keys.idIndex().concat(id), Bytes.EMPTY));
+        return new Op.Txn(conditions, puts, List.of());
     }
 }

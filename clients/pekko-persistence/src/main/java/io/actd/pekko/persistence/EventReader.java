@@ -1,6 +1,7 @@
 package io.actd.pekko.persistence;
 
 import io.actd.client.AsyncStore;
+import io.actd.client.Condition;
 import io.actd.client.Op;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,44 +27,43 @@ record EventReader(AsyncStore store, JournalKeys keys, Serialization serializati
     /** @param rest what remains to be read */
     record Page(List<PersistentRepr> events, Range rest) {}
 
-    /** The highest sequence number ever written; 0 if there is none. */
-    CompletionStage<Long> highest(String id) {
-        return store.get(Op.get(keys.highest(id))).thenApply(JournalKeys::sequence);
-    }
-
-    /** Reads the first events of a range. */
-    CompletionStage<Page> page(String id, Range range) {
+    /** Reads the first events of a range. The page is empty and the last if a condition fails. */
+    CompletionStage<Page> page(String id, Range range, Condition... conditions) {
         // A write's key ends in its last sequence number, which may lie beyond the range. Each write has an event.
         long from = Math.max(1, range.from);
         long limit = Math.max(1, Math.min(range.to - from + 1, WRITES_PER_PAGE));
         return read(
-                id, range, Op.get(keys.events(id).between(from, Long.MAX_VALUE)).limit(limit));
+                id, range, Op.get(keys.events(id).between(from, Long.MAX_VALUE)).limit(limit), conditions);
     }
 
-    /** Reads the events that an entry of a tag's index lists, and the events between them. */
-    CompletionStage<List<PersistentRepr>> events(TagEntry entry) {
+    /** Reads the events that an entry of a tag's index lists, and the events between them; none if the condition fails. */
+    CompletionStage<List<PersistentRepr>> events(TagEntry entry, Condition condition) {
         var sequences = entry.sequences();
         var range = new Range(sequences.get(0), sequences.get(sequences.size() - 1));
-        return read(entry.id(), range, Op.get(keys.events(entry.id()).between(range.from, entry.last())))
+        return read(entry.id(), range, Op.get(keys.events(entry.id()).between(range.from, entry.last())), condition)
                 .thenApply(Page::events);
     }
 
-    private CompletionStage<Page> read(String id, Range range, Op.Get getWrites) {
-        return store.when().then(Op.get(keys.deleted(id)), getWrites).commit().thenApply(found -> {
-            long from = Math.max(range.from, JournalKeys.sequence(found.getResult(0)) + 1);
-            var writes = found.getResult(1);
-            var events = new ArrayList<PersistentRepr>();
-            long next = from;
-            for (var stored : writes.keyValues()) {
-                var write = serialization
-                        .deserialize(stored.value().toByteArray(), AtomicWrite.class)
-                        .get();
-                for (var event : CollectionConverters.asJava(write.payload()))
-                    if (event.sequenceNr() >= from && event.sequenceNr() <= range.to) events.add(event);
-                next = write.highestSequenceNr() + 1;
-                if (next > range.to) break;
-            }
-            return new Page(events, writes.hasMore() ? new Range(next, range.to) : Range.EMPTY);
-        });
+    private CompletionStage<Page> read(String id, Range range, Op.Get getWrites, Condition... conditions) {
+        return store.when(conditions)
+                .then(Op.get(keys.deleted(id)), getWrites)
+                .commit()
+                .thenApply(found -> {
+                    if (!found.succeeded()) return new Page(List.of(), Range.EMPTY);
+                    long from = Math.max(range.from, JournalKeys.sequence(found.getResult(0)) + 1);
+                    var writes = found.getResult(1);
+                    var events = new ArrayList<PersistentRepr>();
+                    long next = from;
+                    for (var stored : writes.keyValues()) {
+                        var write = serialization
+                                .deserialize(stored.value().toByteArray(), AtomicWrite.class)
+                                .get();
+                        for (var event : CollectionConverters.asJava(write.payload()))
+                            if (event.sequenceNr() >= from && event.sequenceNr() <= range.to) events.add(event);
+                        next = write.highestSequenceNr() + 1;
+                        if (next > range.to) break;
+                    }
+                    return new Page(events, writes.hasMore() ? new Range(next, range.to) : Range.EMPTY);
+                });
     }
 }

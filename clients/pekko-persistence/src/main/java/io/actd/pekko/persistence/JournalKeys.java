@@ -1,11 +1,12 @@
 package io.actd.pekko.persistence;
 
 import io.actd.client.Bytes;
+import io.actd.client.Condition;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Result;
 
-/** The keys of the journal, as listed in the package's documentation. */
+/** The keys of the journal and the snapshot store, as listed in the package's documentation. */
 record JournalKeys(String prefix) {
     static final String SEPARATOR = "\0";
 
@@ -30,6 +31,16 @@ record JournalKeys(String prefix) {
             return Bytes.of(prefix + hex(sequence));
         }
 
+        /** The sequence number at the end of a key. */
+        static long sequence(KeyValue keyValue) {
+            var key = keyValue.key();
+            return Long.parseLong(key.substring(key.length() - 16).toString(), 16);
+        }
+
+        Keys all() {
+            return between(0, Long.MAX_VALUE);
+        }
+
         /** Both bounds are inclusive. */
         Keys between(long first, long last) {
             return Keys.range(at(first), at(last).concat(SEPARATOR));
@@ -44,6 +55,11 @@ record JournalKeys(String prefix) {
         return Keys.key(journal(id, "highest"));
     }
 
+    /** Holds until the entity with this highest sequence number is deleted for good, even if its ID is used again. */
+    Condition sameEntity(String id, KeyValue highest) {
+        return highest(id).hasCreateRevision(highest.createRevision());
+    }
+
     Keys deleted(String id) {
         return Keys.key(journal(id, "deleted"));
     }
@@ -54,6 +70,10 @@ record JournalKeys(String prefix) {
 
     Numbered tagsOf(String id) {
         return new Numbered(journal(id, "tags/"));
+    }
+
+    Numbered snapshots(String id) {
+        return new Numbered(prefix + "snapshot/" + id + SEPARATOR);
     }
 
     /** The prefix of the keys that list the persistence IDs. */

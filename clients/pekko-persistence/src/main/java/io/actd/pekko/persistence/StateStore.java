@@ -8,6 +8,7 @@ import io.actd.pekko.ActdStore;
 import java.security.SecureRandom;
 import java.util.ConcurrentModificationException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.Done;
@@ -26,7 +27,7 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Durable state. Each id has one key, which is never deleted, so its version in the store is Pekko's revision of the state.
+ * Durable state. Each id has one key, which only {@link #deleteKeys} deletes, so its version in the store is Pekko's revision of the state.
  * Offsets of changes are revisions of the store. If a state changes several times before a reader gets to it, the reader sees
  * only the newest value.
  */
@@ -78,6 +79,21 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
     @Deprecated
     public CompletionStage<Done> deleteObject(String id) {
         return getObject(id).thenCompose(found -> deleteObject(id, found.revision() + 1));
+    }
+
+    /** Deletes a state together with its revision, so that the ID starts again at revision 1. */
+    CompletionStage<Done> deleteKeys(String id) {
+        var key = Keys.key(states + id);
+        return store.get(states + id).thenCompose(found -> {
+            if (found.isEmpty()) return CompletableFuture.completedStage(Done.getInstance());
+            var tag = Payload.of(found.get().value()).tag();
+            return store.when(key.hasModRevision(found.get().modRevision()))
+                    .then(Op.delete(key), Op.delete(tags + tag + SEPARATOR + id))
+                    .idempotent()
+                    .commit()
+                    .thenCompose(done ->
+                            done.succeeded() ? CompletableFuture.completedStage(Done.getInstance()) : deleteKeys(id));
+        });
     }
 
     /**

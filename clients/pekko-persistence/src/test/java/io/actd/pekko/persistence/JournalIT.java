@@ -1,18 +1,15 @@
 package io.actd.pekko.persistence;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.SnapshotMetadata;
@@ -153,8 +150,8 @@ class JournalIT {
         Ledger.write(old, "a");
         var next = Ledger.of(system, "twice");
         assertEquals(2, Ledger.write(next, "b"));
-        var late = Patterns.ask(old, new Ledger.Write(List.of("lost")), Duration.ofSeconds(3));
-        assertThrows(Exception.class, () -> late.toCompletableFuture().get());
+        String failure = Ledger.ask(old, new Ledger.Write(List.of("lost")));
+        assertTrue(failure.contains("another writer"), failure);
         assertEquals(3, Ledger.write(next, "c"));
         assertEquals(List.of("a", "b", "c"), replayed("twice", Recovery.create()));
     }

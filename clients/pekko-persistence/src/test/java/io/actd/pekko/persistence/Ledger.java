@@ -81,6 +81,11 @@ final class Ledger extends AbstractPersistentActor {
     }
 
     @Override
+    public void onPersistFailure(Throwable cause, Object event, long sequence) {
+        replyTo.tell(cause.getMessage(), getSelf());
+    }
+
+    @Override
     public Recovery recovery() {
         return recovery;
     }
@@ -98,6 +103,7 @@ final class Ledger extends AbstractPersistentActor {
         return receiveBuilder()
                 .match(Write.class, write -> {
                     var sender = getSender();
+                    replyTo = sender;
                     var left = new int[] {write.events.size()};
                     persistAll(write.events, event -> {
                         events.add((String) (event instanceof Tagged tagged ? tagged.payload() : event));

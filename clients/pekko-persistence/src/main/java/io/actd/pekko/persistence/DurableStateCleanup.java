@@ -1,0 +1,29 @@
+package io.actd.pekko.persistence;
+
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+
+/** Deletes durable states for good. It is named after the tool of Pekko's R2DBC plugin. Thread-safe. */
+public final class DurableStateCleanup {
+    private final StateStore states;
+
+    /** Uses the store and the prefix that the actor system configures under {@code actd}. */
+    public DurableStateCleanup(ClassicActorSystemProvider system) {
+        this.states = new StateStore((ExtendedActorSystem) system.classicSystem());
+    }
+
+    /**
+     * Deletes a state, its revision and its tag in one transaction. Queries of changes do not report that.
+     *
+     * <p>If the entity is running, its next write fails. An entity that starts later is empty, and its first state has
+     * the revision 1.
+     *
+     * @return completes when no key remains, also if there was none. After a {@link io.actd.client.StoreException},
+     *     call the method again.
+     */
+    public CompletionStage<Done> deleteState(String persistenceId) {
+        return states.deleteKeys(persistenceId);
+    }
+}

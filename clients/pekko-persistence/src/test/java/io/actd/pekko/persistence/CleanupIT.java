@@ -1,0 +1,196 @@
+package io.actd.pekko.persistence;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.client.KeyValue;
+import io.actd.client.Keys;
+import io.actd.client.Op;
+import io.actd.client.Store;
+import io.actd.junit5.ActdCluster;
+import io.actd.junit5.ActdTest;
+import io.actd.pekko.ActdStore;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.persistence.journal.Tagged;
+import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@ActdTest
+@Tag("slow")
+class CleanupIT {
+    private final String prefix = UUID.randomUUID() + "/";
+    private final JournalKeys keys = new JournalKeys(prefix);
+    private ActorSystem system;
+    private Store store;
+    private ActdReadJournal queries;
+
+    @BeforeEach
+    void open(ActdCluster cluster) {
+        system = JournalIT.start(cluster, "actd.prefix = \"" + prefix + "\"");
+        store = ActdStore.get(system).store();
+        queries = PersistenceQuery.get(system).getReadJournalFor(ActdReadJournal.class, ActdReadJournal.IDENTIFIER);
+    }
+
+    @AfterEach
+    void close() {
+        system.terminate();
+        join(system.getWhenTerminated());
+    }
+
+    private static <T> T join(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+
+    private void deleteAll(String id) {
+        join(new EventSourcedCleanup(system).deleteAll(id));
+    }
+
+    private static long write(ActorRef ledger, String event, String... tags) throws Exception {
+        return Ledger.ask(ledger, new Ledger.Write(List.of(new Tagged(event, Set.of(tags)))));
+    }
+
+    private List<KeyValue> stored() {
+        return store.getAll(Keys.prefix(prefix)).keyValues();
+    }
+
+    private List<String> recovered(String id) throws Exception {
+        return Ledger.ask(Ledger.of(system, id), Ledger.Ask.EVENTS);
+    }
+
+    private void assertWriteFails(ActorRef ledger) throws Exception {
+        String failure = Ledger.ask(ledger, new Ledger.Write(List.of("late")));
+        assertTrue(failure.contains("the entity was deleted"), failure);
+    }
+
+    private void fill(String id) throws Exception {
+        var ledger = Ledger.of(system, id);
+        for (var event : List.of("a", "b", "c")) write(ledger, event, "all", event, "");
+        Ledger.ask(ledger, new Ledger.Save("state"));
+        Ledger.ask(ledger, new Ledger.Delete(1));
+        join(new StateStore((ExtendedActorSystem) system).upsertObject(id, 1, "state", "all"));
+    }
+
+    @Test
+    void deleteAll_leavesOnlyTheKeysOfOtherIds() throws Exception {
+        for (var id : List.of("p", "p-10", "p-2")) fill(id);
+        var others = stored();
+        fill("p-1");
+        for (int i = 0; i < 2; i++) {
+            deleteAll("p-1");
+            assertEquals(others, stored());
+        }
+    }
+
+    @Test
+    void severalPagesOfDifferentTags_areAllDeleted() throws Exception {
+        var ledger = Ledger.of(system, "p");
+        for (int i = 0; i < 1100; i++) write(ledger, "e", "all", "t" + i);
+        for (int i = 0; i < 3; i++) {
+            var padding = i + "x".repeat(10_000);
+            write(ledger, "e", IntStream.range(0, 40).mapToObj(n -> n + padding).toArray(String[]::new));
+        }
+        deleteAll("p");
+        assertEquals(List.of(), stored());
+    }
+
+    @Test
+    void runningEntity_cannotWriteAndLeavesNoKey() throws Exception {
+        var running = Ledger.of(system, "p");
+        write(running, "a", "t");
+        deleteAll("p");
+        assertEquals("done", Ledger.ask(running, new Ledger.Delete(1)));
+        assertWriteFails(running);
+        assertEquals(List.of(), stored());
+    }
+
+    @Test
+    void createdAgain_startsEmptyAndOldActorCannotWrite() throws Exception {
+        var old = Ledger.of(system, "p");
+        Ledger.write(old, "a", "b", "c");
+        Ledger.ask(old, new Ledger.Save("old"));
+        deleteAll("p");
+        assertEquals(1, Ledger.write(Ledger.of(system, "p"), "new"));
+        assertWriteFails(old);
+        assertEquals(List.of("new"), recovered("p"));
+    }
+
+    @Test
+    void snapshotWithoutEvents_isContinued() throws Exception {
+        var ledger = Ledger.of(system, "p");
+        Ledger.write(ledger, "a", "b");
+        Ledger.ask(ledger, new Ledger.Save("ab"));
+        store.delete(Op.delete(Keys.prefix(prefix + "journal")));
+        assertEquals(3, Ledger.write(Ledger.of(system, "p"), "c"));
+        assertEquals(List.of("snapshot ab", "c"), recovered("p"));
+    }
+
+    @Test
+    void interruptedBeforeTheTags_newEntityInheritsNone() throws Exception {
+        write(Ledger.of(system, "p"), "old", "old tag");
+        store.when()
+                .then(Op.delete(keys.highest("p")), Op.delete(keys.events("p").all()))
+                .commit();
+        assertEquals(1, write(Ledger.of(system, "p"), "new", "new tag"));
+        assertEquals(
+                List.of(),
+                join(queries.currentEventsByTag("old tag", Offset.noOffset()).runWith(Sink.seq(), system)));
+        deleteAll("p");
+        assertEquals(List.of(), stored());
+    }
+
+    @Test
+    void liveQueries_continueWithTheNewEntity() throws Exception {
+        Ledger.write(Ledger.of(system, "p"), "untagged");
+        var byId = queries.eventsByPersistenceId("p", 0, Long.MAX_VALUE).runWith(Sink.queue(), system);
+        assertEquals("untagged", join(byId.pull()).orElseThrow().event());
+        write(Ledger.of(system, "p"), "old", "t");
+        var byTag = queries.eventsByTag("t", Offset.noOffset()).runWith(Sink.queue(), system);
+        for (var stream : List.of(byId, byTag))
+            assertEquals("old", join(stream.pull()).orElseThrow().event());
+        deleteAll("p");
+        write(Ledger.of(system, "p"), "new", "t");
+        for (var stream : List.of(byId, byTag))
+            assertEquals("new", join(stream.pull()).orElseThrow().event());
+    }
+
+    @Test
+    void slowQueryByTag_doesNotReturnEventsOfTheNewEntity() throws Exception {
+        var other = Ledger.of(system, "other");
+        for (int i = 0; i < 50; i++) write(other, "other", "t");
+        write(Ledger.of(system, "p"), "old", "t");
+        var slow = queries.currentEventsByTag("t", Offset.noOffset())
+                .map(EventEnvelope::event)
+                .runWith(Sink.queue(), system);
+        join(slow.pull());
+        deleteAll("p");
+        write(Ledger.of(system, "p"), "untagged");
+        for (int i = 1; i < 50; i++) assertEquals("other", join(slow.pull()).orElseThrow());
+        assertTrue(join(slow.pull()).isEmpty());
+    }
+
+    @Test
+    void durableState_runningWriterFailsAndRevisionsStartAgain() {
+        var states = new StateStore((ExtendedActorSystem) system);
+        join(states.upsertObject("p", 1, "one", "t"));
+        join(states.deleteObject("p", 2));
+        join(new DurableStateCleanup(system).deleteState("p"));
+        assertThrows(CompletionException.class, () -> join(states.upsertObject("p", 3, "late", "t")));
+        assertEquals(List.of(), stored());
+        join(states.upsertObject("p", 1, "new", "t"));
+    }
+}
