@@ -1,6 +1,15 @@
 # See docs/operations/kubernetes.md.
 
+# A parent chart shares these with its subcharts. The chart ignores all other global values.
+global:
+  # Takes precedence over image.registry.
+  imageRegistry: ""
+  # Names of Secrets, or objects such as {name: registry}. They are added to imagePullSecrets.
+  imagePullSecrets: []
+
 image:
+  # Replaces the registry in the repository, or is put before a repository that names none.
+  registry: ""
   # Required: the repository to which you pushed actd's image.
   repository: ""
   # Empty: the chart's appVersion. May end with @sha256:DIGEST.
@@ -8,9 +17,31 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# The name of the objects. Empty: the release name, followed by -actd unless it contains that.
+# The label app.kubernetes.io/name. Empty: actd. It is part of the selectors, so it cannot be changed for an existing release.
+nameOverride: ""
+# The name of the objects. Empty: the release name, followed by -actd (or nameOverride) unless it contains that.
 fullnameOverride: ""
 clusterDomain: cluster.local
+
+# For all objects and pods. They do not replace the chart's own labels, and are not added to selectors or to the members' volumes.
+commonLabels: {}
+# For all objects, but not for pods.
+commonAnnotations: {}
+# Further objects of the release, each as an object or as a string. They may contain templates.
+extraDeploy: []
+
+# The account of the members and the setup Job.
+serviceAccount:
+  # If false, the chart creates no account, and the backup uses this one unless backup.existingServiceAccount is set.
+  create: true
+  # Empty: the name of the objects, or "default" if create is false.
+  name: ""
+  annotations: {}
+  # Whether all pods get a token for the Kubernetes API. actd needs none, but a sidecar may.
+  automount: false
+rbac:
+  # If false, you must allow the account to get nodes where the members read their zone from the node (zones.source).
+  create: true
 
 # The number of members. Those beyond membership.voters are read replicas.
 replicaCount: 3
@@ -22,7 +53,7 @@ membership:
   voterGracePeriod: 1m
   replicaGracePeriod: 1h
 
-# Further server flags, by name (docs/reference/flags.md).
+# Further server flags, by name (docs/reference/flags.md). An unknown flag, or one that the chart sets, fails the installation.
 flags:
   # Without compaction, a steady writer fills the quota.
   auto-compaction-retention: 1h
@@ -69,6 +100,8 @@ persistence:
   size: 10Gi
   # Empty: the default class.
   storageClass: ""
+  labels: {}
+  annotations: {}
 
 # The heap may use half of the memory limit, and keys and leases half of the heap: 512 MiB, or about 10 million keys with long common prefixes.
 # A store of more than 2 GiB also needs a larger quota and a larger volume (docs/operations/sizing.md).
@@ -78,7 +111,14 @@ resources:
 
 service:
   type: ClusterIP
+  labels: {}
   annotations: {}
+  # These are fields of the Service. An empty value or 0 leaves the default of Kubernetes.
+  nodePort: 0
+  loadBalancerClass: ""
+  loadBalancerSourceRanges: []
+  externalTrafficPolicy: ""
+  trafficDistribution: ""
   # Further ports of the members, such as {name: dns, port: 8600, protocol: UDP}.
   extraPorts: []
 
@@ -90,14 +130,27 @@ networkPolicy:
   enabled: true
   clientsFrom: []
   metricsFrom: []
+  # Further ingress rules for the members, such as for the port of a sidecar.
+  extraIngress: []
 
 # For the members.
 podAnnotations: {}
 # Whether members must be on different nodes: preferred or required.
 podAntiAffinity: preferred
+# In addition to the spread over the zones. A constraint without a labelSelector selects the members.
+topologySpreadConstraints: []
 extraEnv: []
+extraEnvFrom: []
 extraVolumes: []
 extraVolumeMounts: []
+# Further containers. They may contain templates, such as image: "{{ .Values.global.imageRegistry }}/fluent-bit:4.0".
+initContainers: []
+sidecars: []
+# Each changes the timing of a probe, for example {failureThreshold: 720}. By default, /livez must respond within ten minutes of the start.
+startupProbe: {}
+livenessProbe: {}
+readinessProbe: {}
+terminationGracePeriodSeconds: 90
 
 # For all pods.
 podLabels: {}
@@ -105,7 +158,11 @@ nodeSelector: {}
 nodeAffinity: {}
 tolerations: []
 priorityClassName: ""
-# Where the platform assigns the IDs, set the three numbers to null.
+schedulerName: ""
+runtimeClassName: ""
+dnsConfig: {}
+hostAliases: []
+# Where the platform assigns the IDs, set the three numbers to "".
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001
@@ -121,6 +178,13 @@ securityContext:
 # The Job that applies the membership settings and enables authentication.
 setup:
   podAnnotations: {}
+  env: []
+  envFrom: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  initContainers: []
+  # Kubernetes stops them when the Job is done.
+  sidecars: []
   resources:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 256Mi}
@@ -142,13 +206,19 @@ backup:
     existingClaim: ""
     size: 50Gi
     storageClass: ""
+    labels: {}
+    annotations: {}
   # For S3: AWS_REGION, AWS_ENDPOINT_URL and the credentials, or annotations for a web identity.
   env: []
   envFrom: []
   serviceAccountAnnotations: {}
+  # An account to use instead of the one that the chart creates for the backup.
+  existingServiceAccount: ""
   podAnnotations: {}
   extraVolumes: []
   extraVolumeMounts: []
+  initContainers: []
+  sidecars: []
 
 restore:
   # A backup's destination, or a snapshot /backup/NAME.db. While it is set, no member runs, and a Job fills the first member's volume.
@@ -162,6 +232,9 @@ monitoring:
     enabled: false
     interval: 30s
     labels: {}
+    # The alerts need the labels job and instance as the chart sets them.
+    relabelings: []
+    metricRelabelings: []
   # Needs the PodMonitor.
   prometheusRule:
     enabled: false
@@ -169,6 +242,12 @@ monitoring:
     # Added to each alert.
     alertLabels: {}
     disabledAlerts: []
+    # The URL at which your team reads docs/operations/alerts.md. The runbook_url of each alert adds the anchor of its section.
+    # Empty: runbook_url is the path of that page in the release archive.
+    runbookUrl: ""
+  # Also sets the flag metrics to extensive, unless you set it in flags. The members restart for that.
   dashboard:
     enabled: false
     labels: {grafana_dashboard: "1"}
+    # Such as {grafana_folder: Databases}.
+    annotations: {}

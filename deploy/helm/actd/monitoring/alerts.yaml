@@ -1,5 +1,6 @@
 # Prometheus rules for members and continuous backups, under any job name. See docs/operations/monitoring.md.
 # Members with equal labels cluster, namespace and job are one cluster. The Helm chart narrows each job matcher to its release.
+# Each runbook_url is a path in the release archive. Replace it with the URL of that page; the Helm chart has a value for this.
 groups:
   - name: actd
     rules:
@@ -16,6 +17,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is down"
           description: "The cluster stays available as long as a majority of its voters is up."
+          runbook_url: "docs/operations/alerts.md#actdmemberdown"
       - alert: ActdMembersAbsent
         expr: >-
           group by (cluster, namespace, job) (last_over_time(actd:member:up{job!=""}[1d]))
@@ -25,6 +27,7 @@ groups:
         annotations:
           summary: "Prometheus finds no member of {{ $labels.job }}"
           description: "Check that the pods or hosts exist, and that Prometheus discovers them."
+          runbook_url: "docs/operations/alerts.md#actdmembersabsent"
       - alert: ActdNoQuorum
         # Counting the members that are up would count replicas too.
         expr: >-
@@ -34,24 +37,28 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The cluster {{ $labels.job }} has lost its quorum and cannot accept writes"
+          runbook_url: "docs/operations/alerts.md#actdnoquorum"
       - alert: ActdNoLeader
         expr: etcd_server_has_leader == 0 and etcd_server_is_learner == 0 and actd:member:up{job!=""}
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no leader"
+          runbook_url: "docs/operations/alerts.md#actdnoleader"
       - alert: ActdReplicaNoLeader
         expr: etcd_server_has_leader == 0 and etcd_server_is_learner == 1 and actd:member:up{job!=""}
         for: 3m
         labels: {severity: warning}
         annotations:
           summary: "The replica or learner {{ $labels.instance }} has no leader"
+          runbook_url: "docs/operations/alerts.md#actdreplicanoleader"
       - alert: ActdOutOfService
         expr: actd_out_of_service{job!=""} == 1
         for: 3m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} rejects clients: it is corrupt, or a replica without space"
+          runbook_url: "docs/operations/alerts.md#actdoutofservice"
       - alert: ActdTooFewVoters
         expr: >-
           max by (cluster, namespace, job) (actd_cluster_voters_connected{job!=""})
@@ -61,23 +68,27 @@ groups:
         annotations:
           summary: "Only {{ $value }} voters are connected, and no replica has taken the missing vote"
           description: "Start another member, and check actdctl cluster status."
+          runbook_url: "docs/operations/alerts.md#actdtoofewvoters"
       - alert: ActdVoterReplaced
         expr: max by (cluster, namespace, job) (increase(actd_cluster_changes_total{job!="",action="demote",cause="silent"}[15m])) > 0
         labels: {severity: info}
         annotations:
           summary: "A silent voter has lost its vote to a replica"
+          runbook_url: "docs/operations/alerts.md#actdvoterreplaced"
       - alert: ActdMembershipPaused
         expr: max by (cluster, namespace, job) (actd_cluster_paused{job!=""}) == 1
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: "Managed membership is paused, so failed voters are not replaced"
+          runbook_url: "docs/operations/alerts.md#actdmembershippaused"
       - alert: ActdLeaderChanges
         expr: increase(etcd_server_leader_changes_seen_total[15m]) > 4 and actd:member:up{job!=""}
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} saw {{ $value }} leader changes in 15 minutes"
           description: "Check disk latency, network latency and CPU."
+          runbook_url: "docs/operations/alerts.md#actdleaderchanges"
       - alert: ActdNoSpace
         expr: >-
           max by (cluster, namespace, job, alarm_type)
@@ -86,6 +97,7 @@ groups:
         annotations:
           summary: "The {{ $labels.alarm_type }} alarm is active"
           description: "Writes are rejected. NOSPACE clears itself once you free up space."
+          runbook_url: "docs/operations/alerts.md#actdnospace"
       - alert: ActdQuotaNearlyUsed
         expr: etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.8 and actd:member:up{job!=""}
         for: 10m
@@ -93,6 +105,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota"
           description: "Compact, or raise --quota-backend-bytes."
+          runbook_url: "docs/operations/alerts.md#actdquotanearlyused"
       - alert: ActdHeapNearlyUsed
         expr: actd_memory_held_bytes{job!="",holder=~"state|auth"} / actd_memory_limit_bytes > 0.8
         for: 10m
@@ -100,17 +113,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its {{ $labels.holder }} memory budget"
           description: "Delete and compact, or give every member a larger heap."
+          runbook_url: "docs/operations/alerts.md#actdheapnearlyused"
       - alert: ActdSlowDisk
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.1 and actd:member:up{job!=""}
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "The p99 WAL fsync latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}"
+          runbook_url: "docs/operations/alerts.md#actdslowdisk"
       - alert: ActdProposalsFail
         expr: increase(etcd_server_proposals_failed_total[15m]) > 5 and actd:member:up{job!=""}
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} proposals failed on {{ $labels.instance }} in 15 minutes"
+          runbook_url: "docs/operations/alerts.md#actdproposalsfail"
       - alert: ActdPeerUnreachable
         # Only peers that run: after a scale-down, the stopped ones remain members for their grace period.
         expr: >-
@@ -120,23 +136,27 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot reach peer {{ $labels.To }}"
+          runbook_url: "docs/operations/alerts.md#actdpeerunreachable"
       - alert: ActdFilesNearlyUsed
         expr: (process_open_fds and actd:member:up{job!=""}) / process_max_fds > 0.8
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors open"
+          runbook_url: "docs/operations/alerts.md#actdfilesnearlyused"
       - alert: ActdRequestsRejected
         expr: rate(actd_requests_rejected_total{job!=""}[5m]) > 1
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} rejects {{ $value | humanize }} {{ $labels.class }} requests per second"
+          runbook_url: "docs/operations/alerts.md#actdrequestsrejected"
       - alert: ActdLogLinesDropped
         expr: increase(actd_log_dropped_total{job!=""}[15m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} drops log lines"
+          runbook_url: "docs/operations/alerts.md#actdloglinesdropped"
       - alert: ActdBackupStalled
         expr: time() - actd_backup_last_progress_timestamp_seconds{job!=""} > 120 or actd:backup:up{job!=""} == 0
         for: 3m
@@ -144,6 +164,7 @@ groups:
         annotations:
           summary: "The backup on {{ $labels.instance }} is down or saves no changes"
           description: "Changes that are compacted before it resumes are missing from the backup."
+          runbook_url: "docs/operations/alerts.md#actdbackupstalled"
       - alert: ActdBackupAbsent
         expr: >-
           group by (cluster, namespace, job) (last_over_time(actd:backup:up{job!=""}[1d]))
@@ -153,9 +174,11 @@ groups:
         annotations:
           summary: "Prometheus does not find the backup {{ $labels.job }}"
           description: "Check that the pods or hosts exist, and that Prometheus discovers them."
+          runbook_url: "docs/operations/alerts.md#actdbackupabsent"
       - alert: ActdBackupSnapshotsFail
         expr: increase(actd_backup_snapshot_failures_total{job!=""}[15m]) > 5
         labels: {severity: warning}
         annotations:
           summary: "The backup on {{ $labels.instance }} cannot save a snapshot"
           description: "Changes can only be restored on top of a snapshot."
+          runbook_url: "docs/operations/alerts.md#actdbackupsnapshotsfail"

@@ -50,6 +50,11 @@ client-cert-auth: true
 {{- end }}
 {{- end }}
 
+{{/* Takes the value of a flag. Without toJson, a large number would get an exponent. */}}
+{{- define "actd.flagValue" -}}
+{{ kindIs "string" . | ternary . (toJson .) }}
+{{- end }}
+
 {{/* The variable of a flag. The image sets some variables, and an argument for the same flag would be an error. */}}
 {{- define "actd.variable" -}}
 ETCD_{{ upper . | replace "-" "_" }}

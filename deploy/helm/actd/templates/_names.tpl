@@ -1,28 +1,75 @@
+{{/* helm upgrade --reuse-values does not add new defaults, so the templates must also work without the values that were added after 0.2.0. */}}
+
+{{- define "actd.name" -}}
+{{ .Values.nameOverride | default "actd" }}
+{{- end }}
+
 {{- define "actd.fullname" -}}
-{{ .Values.fullnameOverride | default (contains "actd" .Release.Name | ternary .Release.Name (print .Release.Name "-actd")) }}
+{{- $name := include "actd.name" . -}}
+{{ .Values.fullnameOverride | default (contains $name .Release.Name | ternary .Release.Name (print .Release.Name "-" $name)) }}
 {{- end }}
 
-{{/* Takes (list $ COMPONENT). */}}
+{{/* Kubernetes does not allow changing a selector, so it never has the user's labels. Takes (list $ COMPONENT). */}}
 {{- define "actd.selector" -}}
-app.kubernetes.io/name: actd
+app.kubernetes.io/name: {{ include "actd.name" (first .) }}
 app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
-app.kubernetes.io/component: {{ last . }}
+app.kubernetes.io/component: {{ index . 1 }}
 {{- end }}
 
-{{/* The namespace and the labels of an object. Takes (list $ COMPONENT). */}}
+{{/* The namespace, labels and annotations of an object. Takes the same as actd.labelsAndAnnotations. */}}
 {{- define "actd.metadata" -}}
 namespace: {{ (first .).Release.Namespace | quote }}
-labels:
-  {{- include "actd.labels" . | nindent 2 }}
+{{ include "actd.labelsAndAnnotations" . }}
+{{- end }}
+
+{{/*
+Takes (list $ COMPONENT), followed by any number of dicts whose "labels" and "annotations" are added.
+The chart's labels take precedence over those of the dicts, and the dicts over the common ones.
+*/}}
+{{- define "actd.labelsAndAnnotations" -}}
+{{- $ := first . }}
+{{- $labels := include "actd.selector" . | fromYaml }}
+{{- $_ := set $labels "app.kubernetes.io/version" $.Chart.AppVersion }}
+{{- $_ := set $labels "app.kubernetes.io/managed-by" $.Release.Service }}
+{{- $_ := set $labels "helm.sh/chart" (print $.Chart.Name "-" $.Chart.Version | replace "+" "_") }}
+{{- $annotations := dict }}
+{{- range append (slice . 2) (dict "labels" $.Values.commonLabels "annotations" $.Values.commonAnnotations) }}
+{{- with .labels }}{{ $_ := merge $labels . }}{{ end }}
+{{- with .annotations }}{{ $_ := merge $annotations . }}{{ end }}
+{{- end -}}
+{{ include "actd.fields" (dict "labels" $labels "annotations" $annotations) }}
+{{- end }}
+
+{{/* The entries of a dict that are not empty, as YAML. */}}
+{{- define "actd.fields" -}}
+{{- $fields := dict }}
+{{- range $field, $value := . }}{{ if $value }}{{ $_ := set $fields $field $value }}{{ end }}{{ end }}
+{{- with $fields }}{{ toYaml . }}{{ end }}
+{{- end }}
+
+{{/* Not empty unless a value is false. Takes that value, which may be absent. */}}
+{{- define "actd.unlessFalse" -}}
+{{ if ne (toString .) "false" }}true{{ end }}
 {{- end }}
 
 {{/* Takes (list $ COMPONENT). */}}
-{{- define "actd.labels" -}}
-{{- $ := first . -}}
-{{ include "actd.selector" . }}
-app.kubernetes.io/version: {{ $.Chart.AppVersion | quote }}
-app.kubernetes.io/managed-by: {{ $.Release.Service }}
-helm.sh/chart: {{ print $.Chart.Name "-" $.Chart.Version | replace "+" "_" }}
+{{- define "actd.serviceAccount" -}}
+{{- $ := first . }}
+{{- $create := include "actd.unlessFalse" ($.Values.serviceAccount).create }}
+{{- $name := ($.Values.serviceAccount).name | default (empty $create | ternary "default" (include "actd.fullname" $)) }}
+{{- if has (last .) (list "backup" "restore") }}
+{{- $name = $.Values.backup.existingServiceAccount | default (empty $create | ternary $name (print (include "actd.fullname" $) "-backup")) }}
+{{- end }}
+{{- $name }}
+{{- end }}
+
+{{/* The first part of a repository is a registry if it has a dot or a port, or is localhost. That is the rule of container runtimes. */}}
+{{- define "actd.image" -}}
+{{- $repository := required "set image.repository to the repository that has actd's image" .Values.image.repository }}
+{{- with (.Values.global).imageRegistry | default .Values.image.registry }}
+{{- $repository = print (trimSuffix "/" .) "/" (regexReplaceAll "^([^/]*[.:][^/]*|localhost)/" (trimPrefix (print (trimSuffix "/" .) "/") $repository) "") }}
+{{- end }}
+{{- $repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
 
 {{/* The name of the headless Service. Each member has a name below it, which outlives its IP address. */}}

@@ -4,21 +4,25 @@
 {{- $component := index . 1 -}}
 metadata:
   labels:
-    {{- merge (include "actd.selector" (list $ $component) | fromYaml) $.Values.podLabels | toYaml | nindent 4 }}
+    {{- merge (include "actd.selector" . | fromYaml) $.Values.podLabels ($.Values.commonLabels | default dict) | toYaml | nindent 4 }}
   {{- with last . }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  serviceAccountName: {{ include "actd.fullname" $ }}{{ if has $component (list "backup" "restore") }}-backup{{ end }}
-  automountServiceAccountToken: false
+  serviceAccountName: {{ include "actd.serviceAccount" (list $ $component) | quote }}
+  automountServiceAccountToken: {{ ($.Values.serviceAccount).automount | default false }}
   {{- /* A Service named etcd would add variables that look like flags. */}}
   enableServiceLinks: false
-  securityContext: {{- toYaml $.Values.podSecurityContext | nindent 4 }}
-  {{- range $field, $value := pick $.Values "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
-  {{- if $value }}
-  {{- dict $field $value | toYaml | nindent 2 }}
+  {{- /* A parent chart's values cannot delete a default with null (findings/helm-ignores-null-in-a-parent-chart.sh). */}}
+  {{- $context := dict }}
+  {{- range $field, $value := $.Values.podSecurityContext }}{{ if toString $value }}{{ $_ := set $context $field $value }}{{ end }}{{ end }}
+  securityContext: {{- toYaml $context | nindent 4 }}
+  {{- $pullSecrets := list }}
+  {{- range concat (($.Values.global).imagePullSecrets | default list) ($.Values.imagePullSecrets | default list) }}
+  {{- $pullSecrets = kindIs "string" . | ternary (dict "name" .) . | append $pullSecrets }}
   {{- end }}
-  {{- end }}
+  {{- $fields := pick $.Values "nodeSelector" "tolerations" "priorityClassName" "schedulerName" "runtimeClassName" "dnsConfig" "hostAliases" }}
+  {{- include "actd.fields" (set $fields "imagePullSecrets" (uniq $pullSecrets)) | nindent 2 }}
   {{- if or $.Values.nodeAffinity (eq $component "member") }}
   affinity:
     {{- with $.Values.nodeAffinity }}
@@ -41,13 +45,36 @@ spec:
 
 {{/* The common fields of a container. Takes (list $ RESOURCES). */}}
 {{- define "actd.container" -}}
-{{- $ := first . }}
-{{- $repository := required "set image.repository to the repository that has actd's image" $.Values.image.repository -}}
-image: "{{ $repository }}:{{ $.Values.image.tag | default $.Chart.AppVersion }}"
+{{- $ := first . -}}
+image: {{ include "actd.image" $ | quote }}
 imagePullPolicy: {{ $.Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext: {{- toYaml $.Values.securityContext | nindent 2 }}
 resources: {{- toYaml (last .) | nindent 2 }}
+{{- end }}
+
+{{/* The client port serves no probes until the member has reached a quorum, so they use the metrics port. */}}
+{{- define "actd.probes" -}}
+startupProbe: {httpGet: {path: /livez, port: metrics}, periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 120}
+livenessProbe: {httpGet: {path: /livez, port: metrics}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
+readinessProbe: {httpGet: {path: /readyz, port: metrics}, periodSeconds: 5, timeoutSeconds: 5}
+{{- end }}
+
+{{/* The user's containers, which may contain templates. Takes (list $ CONTAINERS). */}}
+{{- define "actd.extraContainers" -}}
+{{ with last . }}{{ tpl (toYaml .) (first $) }}{{ end }}
+{{- end }}
+
+{{/*
+The field initContainers of a Job. It has the sidecars too, because Kubernetes stops them there when the Job is done.
+Takes (list $ VALUES), where VALUES has initContainers and sidecars.
+*/}}
+{{- define "actd.jobInitContainers" -}}
+{{- $containers := (last .).initContainers | default list }}
+{{- range (last .).sidecars }}{{ $containers = merge (dict "restartPolicy" "Always") . | append $containers }}{{ end }}
+{{- with include "actd.extraContainers" (list (first .) $containers) -}}
+initContainers: {{- nindent 2 . }}
+{{- end }}
 {{- end }}
 
 {{/* The variables with which actdctl connects as root. Takes (list $ ENDPOINTS). */}}
@@ -96,6 +123,13 @@ resources: {{- toYaml (last .) | nindent 2 }}
 {{- with $.Values.backup.extraVolumes }}
 {{ toYaml . }}
 {{- end }}
+{{- end }}
+
+{{/* The annotations of a claim that outlives the release, for actd.metadata. */}}
+{{- define "actd.keep" -}}
+annotations:
+  helm.sh/resource-policy: keep
+  argocd.argoproj.io/sync-options: Prune=false,Delete=false
 {{- end }}
 
 {{/* Takes a persistence value. */}}

@@ -20,6 +20,9 @@ spec:
     matchLabels: {{- include "actd.selector" (list . "backup") | nindent 6 }}
   template:
     {{- include "actd.pod" (list . "backup" $backup.podAnnotations) | nindent 4 }}
+      {{- with include "actd.extraContainers" (list . $backup.initContainers) }}
+      initContainers: {{- nindent 8 . }}
+      {{- end }}
       containers:
         - name: backup
           {{- include "actd.container" (list . $backup.resources) | nindent 10 }}
@@ -50,6 +53,7 @@ spec:
             - {name: backup, mountPath: /backup}
             {{- include "actd.clientMounts" . | nindent 12 }}
             {{- with $backup.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
+        {{- include "actd.extraContainers" (list . $backup.sidecars) | nindent 8 }}
       volumes:
         {{- include "actd.backupVolumes" (list . $backup.destination) | nindent 8 }}
         {{- include "actd.clientVolumes" . | nindent 8 }}
@@ -59,10 +63,7 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: {{ $name }}-backup
-  {{- include "actd.metadata" (list . "backup") | nindent 2 }}
-  annotations:
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+  {{- include "actd.metadata" (list . "backup" (include "actd.keep" . | fromYaml) $backup.persistence) | nindent 2 }}
 spec: {{- include "actd.claimSpec" $backup.persistence | nindent 2 }}
 {{- end }}
 {{- end }}

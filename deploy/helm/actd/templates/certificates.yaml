@@ -9,6 +9,9 @@ metadata:
   {{- include "actd.metadata" (list $ "member") | nindent 2 }}
 spec:
   secretName: {{ include "actd.tlsSecret" (list $ $side) }}
+  {{- with include "actd.fields" (dict "labels" $.Values.commonLabels) }}
+  secretTemplate: {{- nindent 4 . }}
+  {{- end }}
   issuerRef: {{- toYaml $tls.issuerRef | nindent 4 }}
   # A common name would be a user name.
   subject:

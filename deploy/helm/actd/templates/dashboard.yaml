@@ -10,8 +10,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ include "actd.fullname" . }}-dashboard
-  {{- include "actd.metadata" (list . "member") | nindent 2 }}
-    {{- with .Values.monitoring.dashboard.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+  {{- include "actd.metadata" (list . "member" .Values.monitoring.dashboard) | nindent 2 }}
 data:
   {{ $uid }}.json: {{ toJson $dashboard | quote }}
 {{- end }}

@@ -29,17 +29,25 @@ spec:
   template:
     {{- include "actd.pod" (list . "member" .Values.podAnnotations) | nindent 4 }}
       # Covers the preStop hook and all steps of a shutdown (docs/how-to/rolling-restart.md).
-      terminationGracePeriodSeconds: 90
-      {{- if .Values.zones.enabled }}
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds | default 90 }}
+      {{- if or .Values.zones.enabled .Values.topologySpreadConstraints }}
       topologySpreadConstraints:
+        {{- if .Values.zones.enabled }}
         - topologyKey: {{ .Values.zones.topologyKey | quote }}
           maxSkew: 1
           whenUnsatisfiable: {{ .Values.zones.whenUnsatisfiable }}
           labelSelector:
             matchLabels: {{- include "actd.selector" $member | nindent 14 }}
+        {{- end }}
+        {{- range .Values.topologySpreadConstraints }}
+        {{- $members := dict "labelSelector" (dict "matchLabels" (include "actd.selector" $member | fromYaml)) }}
+        - {{ hasKey . "labelSelector" | ternary . (merge $members .) | toJson }}
+        {{- end }}
       {{- end }}
-      {{- if eq $zoneSource "node" }}
+      {{- if or .Values.initContainers (eq $zoneSource "node") }}
       initContainers:
+        {{- include "actd.extraContainers" (list . .Values.initContainers) | nindent 8 }}
+        {{- if eq $zoneSource "node" }}
         - name: zone
           {{- include "actd.container" (list . .Values.resources) | nindent 10 }}
           command: {{- list "sh" "-c" (.Files.Get "scripts/zone.sh") | toYaml | nindent 12 }}
@@ -49,6 +57,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: api, mountPath: /etc/actd/api, readOnly: true}
+        {{- end }}
       {{- end }}
       containers:
         - name: actd
@@ -60,14 +69,17 @@ spec:
           {{- end }}
           envFrom:
             - configMapRef: {name: {{ $name }}}
+            {{- with .Values.extraEnvFrom }}{{ toYaml . | nindent 12 }}{{ end }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             {{- if eq $zoneSource "pod" }}
             - {name: ETCD_ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ .Values.zones.topologyKey }}']"}}}
             {{- end }}
-            {{- range $flag, $value := merge (include "actd.flags" . | fromYaml) .Values.flags }}
-            {{- /* Without toJson, a large number would get an exponent. */}}
-            - {name: {{ include "actd.variable" $flag }}, value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}}
+            {{- $flags := merge (include "actd.flags" . | fromYaml) .Values.flags }}
+            {{- /* The dashboard's latency panel needs a histogram for each method. */}}
+            {{- if .Values.monitoring.dashboard.enabled }}{{ $_ := merge $flags (dict "metrics" "extensive") }}{{ end }}
+            {{- range $flag, $value := $flags }}
+            - {name: {{ include "actd.variable" $flag }}, value: {{ include "actd.flagValue" $value | quote }}}
             {{- end }}
             # For kubectl exec.
             {{- include "actd.clientEnv" (list . (include "actd.clientUrl" (list . "$(POD_NAME)"))) | nindent 12 }}
@@ -83,21 +95,9 @@ spec:
           lifecycle:
             preStop:
               sleep: {seconds: 5}
-          # The client port serves no probes until the member has reached a quorum, so they use the metrics port.
-          startupProbe:
-            httpGet: {path: /livez, port: metrics}
-            periodSeconds: 5
-            timeoutSeconds: 5
-            failureThreshold: 120
-          livenessProbe:
-            httpGet: {path: /livez, port: metrics}
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
-          readinessProbe:
-            httpGet: {path: /readyz, port: metrics}
-            periodSeconds: 5
-            timeoutSeconds: 5
+          {{- range $probe, $defaults := include "actd.probes" . | fromYaml }}
+          {{ $probe }}: {{- mergeOverwrite $defaults (get $.Values $probe | default dict) | toYaml | nindent 12 }}
+          {{- end }}
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: peer-secret, mountPath: /etc/actd/peer-secret, readOnly: true}
@@ -106,6 +106,7 @@ spec:
             {{- end }}
             {{- include "actd.clientMounts" . | nindent 12 }}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
+        {{- include "actd.extraContainers" (list . .Values.sidecars) | nindent 8 }}
       volumes:
         - {name: peer-secret, secret: {secretName: {{ .Values.peerSecret.existingSecret | default (print $name "-peer") | quote }}}}
         {{- if $peerTls }}
@@ -125,6 +126,8 @@ spec:
       kind: PersistentVolumeClaim
       metadata:
         name: data
+        {{- /* Kubernetes does not allow changing this template, so it never has the common labels and annotations. */}}
+        {{- include "actd.fields" (pick .Values.persistence "labels" "annotations") | nindent 8 }}
       spec: {{- include "actd.claimSpec" .Values.persistence | nindent 8 }}
 {{- if .Values.podDisruptionBudget.enabled }}
 ---

@@ -31,9 +31,10 @@ spec:
       {{- with $policy.clientsFrom }}
       from:
         - podSelector:
-            matchLabels: {app.kubernetes.io/name: actd, app.kubernetes.io/instance: {{ quote $.Release.Name }}}
+            matchLabels: {app.kubernetes.io/name: {{ include "actd.name" $ }}, app.kubernetes.io/instance: {{ quote $.Release.Name }}}
         {{- toYaml . | nindent 8 }}
       {{- end }}
+    {{- with $policy.extraIngress }}{{ toYaml . | nindent 4 }}{{ end }}
     {{- end }}
 {{- end }}
 {{- end }}

@@ -6,8 +6,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
   name: {{ include "actd.fullname" $ }}-{{ $component }}
-  {{- include "actd.metadata" (list $ $component) | nindent 2 }}
-    {{- with $monitor.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+  {{- include "actd.metadata" (list $ $component $monitor) | nindent 2 }}
 spec:
   selector:
     matchLabels: {{- include "actd.selector" (list $ $component) | nindent 6 }}
@@ -18,5 +17,9 @@ spec:
         - {action: replace, targetLabel: job, replacement: {{ include "actd.id" $ }}{{ if eq $component "backup" }}-backup{{ end }}}
         # Unlike its address, the name of a member outlives a restart.
         - {action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
+        {{- with $monitor.relabelings }}{{ toYaml . | nindent 8 }}{{ end }}
+      {{- with $monitor.metricRelabelings }}
+      metricRelabelings: {{- toYaml . | nindent 8 }}
+      {{- end }}
 {{- end }}
 {{- end }}

@@ -4,6 +4,12 @@
 {{- /* Restricts the rules to this release, so that several releases do not repeat each other's alerts. */}}
 {{- $text := .Files.Get "monitoring/alerts.yaml" | replace `job="actd` (print `job="` $job) }}
 {{- $text = replace `job!=""` (printf `job=~"%s(-backup)?"` $job) $text }}
+{{- with $settings.runbookUrl }}{{ $text = replace "docs/operations/alerts.md#" (print . "#") $text }}{{ end }}
+{{- range $settings.disabledAlerts }}
+{{- if not (contains (printf "- alert: %s\n" .) $text) }}
+{{- fail (printf "monitoring.prometheusRule.disabledAlerts: there is no alert %s; see docs/operations/alerts.md" .) }}
+{{- end }}
+{{- end }}
 {{- /* The chart knows which targets must exist, even if Prometheus has never seen them. */}}
 {{- $expectedJobs := dict "ActdMembersAbsent" $job "ActdBackupAbsent" (print $job "-backup") }}
 {{- $rules := list }}
@@ -21,8 +27,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ include "actd.fullname" . }}
-  {{- include "actd.metadata" (list . "member") | nindent 2 }}
-    {{- with $settings.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+  {{- include "actd.metadata" (list . "member" $settings) | nindent 2 }}
 spec:
   groups:
     - name: actd

@@ -1,29 +1,34 @@
 {{- $name := include "actd.fullname" . }}
-{{- $member := list . "member" -}}
+{{- $member := list . "member" }}
+{{- $account := include "actd.serviceAccount" $member }}
+{{- if include "actd.unlessFalse" (.Values.serviceAccount).create }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ $name }}
-  {{- include "actd.metadata" $member | nindent 2 }}
-{{- if or .Values.backup.enabled .Values.restore.from }}
+  name: {{ quote $account }}
+  {{- include "actd.metadata" (list . "member" (.Values.serviceAccount | default dict)) | nindent 2 }}
+automountServiceAccountToken: {{ (.Values.serviceAccount).automount | default false }}
+{{- if and (or .Values.backup.enabled .Values.restore.from) (not .Values.backup.existingServiceAccount) }}
 ---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ $name }}-backup
-  {{- include "actd.metadata" (list . "backup") | nindent 2 }}
-  {{- with .Values.backup.serviceAccountAnnotations }}
-  annotations: {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "actd.metadata" (list . "backup" (dict "annotations" .Values.backup.serviceAccountAnnotations)) | nindent 2 }}
+automountServiceAccountToken: {{ (.Values.serviceAccount).automount | default false }}
 {{- end }}
-{{- if eq (include "actd.zoneSource" .) "node" }}
+{{- end }}
+{{- if and (eq (include "actd.zoneSource" .) "node") (include "actd.unlessFalse" (.Values.rbac).create) }}
+{{- if eq $account "default" }}
+{{- fail "the members need a ClusterRole to read their zone, which the account default must not get; set serviceAccount.name, or zones.enabled=false" }}
+{{- end }}
 {{- $role := printf "actd:%s:%s" .Release.Namespace $name }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: {{ $role }}
-  labels: {{- include "actd.labels" $member | nindent 4 }}
+  {{- include "actd.labelsAndAnnotations" $member | nindent 2 }}
 rules:
   - {apiGroups: [""], resources: [nodes], verbs: [get]}
 ---
@@ -31,8 +36,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: {{ $role }}
-  labels: {{- include "actd.labels" $member | nindent 4 }}
+  {{- include "actd.labelsAndAnnotations" $member | nindent 2 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ quote $role }}}
 subjects:
-  - {kind: ServiceAccount, name: {{ $name }}, namespace: {{ quote .Release.Namespace }}}
+  - {kind: ServiceAccount, name: {{ quote $account }}, namespace: {{ quote .Release.Namespace }}}
 {{- end }}

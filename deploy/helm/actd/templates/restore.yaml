@@ -4,6 +4,7 @@
 {{- $peerUrl := include "actd.peerUrl" (list . $first) -}}
 {{ include "actd.pod" (list . "restore" .Values.backup.podAnnotations) }}
   restartPolicy: Never
+  {{- include "actd.jobInitContainers" (list . .Values.backup) | nindent 2 }}
   containers:
     - name: restore
       {{- include "actd.container" (list . .Values.resources) | nindent 6 }}
@@ -50,9 +51,6 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: data-{{ include "actd.fullname" . }}-0
-  {{- include "actd.metadata" (list . "member") | nindent 2 }}
-  annotations:
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+  {{- include "actd.metadata" (list . "member" (include "actd.keep" . | fromYaml) .Values.persistence) | nindent 2 }}
 spec: {{- include "actd.claimSpec" .Values.persistence | nindent 2 }}
 {{- end }}

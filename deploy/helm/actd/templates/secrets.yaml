@@ -8,10 +8,8 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: {{ $name }}
-  {{- include "actd.metadata" (list $ "member") | nindent 2 }}
-  annotations:
-    # It outlives the release, as the volumes do.
-    helm.sh/resource-policy: keep
+  {{- /* It outlives the release, as the volumes do. */}}
+  {{- include "actd.metadata" (list $ "member" (dict "annotations" (dict "helm.sh/resource-policy" "keep"))) | nindent 2 }}
 # helm template cannot look up the current value, and a new one would lock out each pod that restarts.
 immutable: true
 data:

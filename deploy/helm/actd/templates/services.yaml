@@ -4,15 +4,12 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}
-  {{- include "actd.metadata" $member | nindent 2 }}
-  {{- with .Values.service.annotations }}
-  annotations: {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "actd.metadata" (list . "member" .Values.service) | nindent 2 }}
 spec:
-  type: {{ .Values.service.type }}
+  {{- include "actd.fields" (pick .Values.service "type" "loadBalancerClass" "loadBalancerSourceRanges" "externalTrafficPolicy" "trafficDistribution") | nindent 2 }}
   selector: {{- include "actd.selector" $member | nindent 4 }}
   ports:
-    - {name: client, port: 2379, targetPort: client}
+    - {name: client, port: 2379, targetPort: client{{ with .Values.service.nodePort }}, nodePort: {{ . }}{{ end }}}
     {{- with .Values.service.extraPorts }}{{ toYaml . | nindent 4 }}{{ end }}
 ---
 # Members find each other through this Service, before they are ready.

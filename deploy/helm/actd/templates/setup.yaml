@@ -1,6 +1,7 @@
 {{- define "actd.setupPod" -}}
 {{ include "actd.pod" (list . "setup" .Values.setup.podAnnotations) }}
   restartPolicy: OnFailure
+  {{- include "actd.jobInitContainers" (list . .Values.setup) | nindent 2 }}
   containers:
     - name: setup
       {{- include "actd.container" (list . .Values.setup.resources) | nindent 6 }}
@@ -13,8 +14,16 @@
         {{- include "actd.clientEnv" (list . (include "actd.serviceUrl" .)) | nindent 8 }}
         - {name: ETCDCTL_DIAL_TIMEOUT, value: 2m}
         - {name: ETCDCTL_COMMAND_TIMEOUT, value: 30s}
-      volumeMounts: {{- include "actd.clientMounts" . | nindent 8 }}
-  volumes: {{- include "actd.clientVolumes" . | nindent 4 }}
+        {{- with .Values.setup.env }}{{ toYaml . | nindent 8 }}{{ end }}
+      {{- with .Values.setup.envFrom }}
+      envFrom: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      volumeMounts:
+        {{- include "actd.clientMounts" . | nindent 8 }}
+        {{- with .Values.setup.extraVolumeMounts }}{{ toYaml . | nindent 8 }}{{ end }}
+  volumes:
+    {{- include "actd.clientVolumes" . | nindent 4 }}
+    {{- with .Values.setup.extraVolumes }}{{ toYaml . | nindent 4 }}{{ end }}
 {{- end }}
 
 {{- if include "actd.replicas" . | int }}

@@ -19,10 +19,30 @@
 {{- fail "monitoring.prometheusRule needs monitoring.podMonitor" }}
 {{- end }}
 
-{{- $own := keys (include "actd.flags" . | fromYaml) (include "actd.initialFlags" . | fromYaml) }}
-{{- range concat $own (list "zone" "initial-cluster" "config-file" "wal-dir") }}
-{{- if hasKey $.Values.flags . }}
-{{- fail (printf "flags.%s conflicts with the flags that the chart sets" .) }}
+{{- /* A member would only log a warning for an unknown flag, because it gets its flags as variables. */}}
+{{- $types := .Files.Get "flags.yaml" | fromYaml }}
+{{- $patterns := dict "bool" "^([01tTfF]|true|True|TRUE|false|False|FALSE)$" "duration" "^[+-]?(0|([0-9.]+(ns|us|µs|ms|s|m|h))+)$" }}
+{{- $_ := set $patterns "uint" "^[+]?([0-9_]+|0[xXoObB][0-9a-fA-F_]+)$" }}
+{{- $_ := set $patterns "int" "^[+-]?([0-9_]+|0[xXoObB][0-9a-fA-F_]+)$" }}
+{{- $own := concat (keys (include "actd.flags" . | fromYaml) (include "actd.initialFlags" . | fromYaml)) (list "config-file" "wal-dir") }}
+{{- $own = concat $own (list "zone" "initial-cluster" "discovery-srv" "discovery-endpoints" "discovery-token") }}
+{{- range $flag, $value := .Values.flags }}
+{{- $type := get $types $flag }}
+{{- $text := include "actd.flagValue" $value }}
+{{- if regexMatch "^(peer-)?(cert-file|key-file|trusted-ca-file|client-cert-auth|auto-tls)$" $flag }}
+{{- fail (printf "flags.%s conflicts with the flags that the chart sets; use tls.%s" $flag (hasPrefix "peer-" $flag | ternary "peer" "client")) }}
+{{- else if hasKey (include "actd.membershipFlags" $ | fromYaml) $flag }}
+{{- fail (printf "flags.%s conflicts with the flags that the chart sets; use membership.%s" $flag (camelcase $flag | untitle)) }}
+{{- else if has $flag $own }}
+{{- fail (printf "flags.%s conflicts with the flags that the chart sets" $flag) }}
+{{- else if not $type }}
+{{- fail (printf "flags.%s is not a flag of actd %s; actd --help-all and docs/reference/flags.md list the flags" $flag $.Chart.AppVersion) }}
+{{- else if or (not $text) (contains "$(" $text) }}
+{{- /* An empty value leaves the default, and Kubernetes replaces a reference to a variable. */}}
+{{- else if kindIs "slice" $type }}
+{{- if not (has $text $type) }}{{ fail (printf "flags.%s must be one of %s, but is %q" $flag (join ", " $type) $text) }}{{ end }}
+{{- else if not (regexMatch (get $patterns $type) $text) }}
+{{- fail (printf "flags.%s must be a value of type %s, but is %q" $flag $type $text) }}
 {{- end }}
 {{- end }}
 

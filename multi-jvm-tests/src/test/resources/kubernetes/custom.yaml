@@ -10,7 +10,7 @@ tls:
 peerSecret: {existingSecret: shared}
 auth: {enabled: true, existingSecret: root}
 flags: {listen-dns-urls: "dns://0.0.0.0:8600", log-rotation-config-json: '{"maxsize": 1}'}
-persistence: {storageClass: fast}
+persistence: {storageClass: fast, labels: {a: b}, annotations: {a: b}}
 service:
   type: LoadBalancer
   annotations: {a: b}

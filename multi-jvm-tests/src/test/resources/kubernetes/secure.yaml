@@ -3,7 +3,7 @@ tls:
   peer: {issuerRef: {name: peers, kind: ClusterIssuer}}
 auth: {enabled: true}
 backup: {enabled: true}
-flags: {quota-backend-bytes: 8000000000, enable-console: false, metrics: extensive, bcrypt-cost: 4}
+flags: {quota-backend-bytes: 8000000000, enable-pprof: false, bcrypt-cost: 4}
 monitoring:
   podMonitor: {enabled: true}
   prometheusRule: {enabled: true}

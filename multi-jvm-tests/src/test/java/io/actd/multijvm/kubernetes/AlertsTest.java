@@ -7,11 +7,13 @@ import static io.actd.multijvm.kubernetes.Tools.output;
 import static io.actd.multijvm.kubernetes.Tools.run;
 import static io.actd.multijvm.kubernetes.Tools.values;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,7 +48,26 @@ class AlertsTest {
     void everyAlert_isTestedAndDocumented() throws IOException {
         var defined = alerts(Files.readString(RULES));
         assertEquals(defined, alerts(Files.readString(RESOURCES.resolve("alerts-test.yaml"))));
-        assertEquals(defined, alerts(Files.readString(Path.of("../docs/operations/monitoring.md"))));
+        assertEquals(defined, alerts(Files.readString(Path.of("../docs/operations/alerts.md"))));
+    }
+
+    @Test
+    void everyAlert_linksToItsSectionOfTheRunbook() throws IOException {
+        var url = "https://example.invalid/alerts";
+        var rules = output(run(
+                "helm",
+                "template",
+                CHART.toString(),
+                IMAGE,
+                values("secure"),
+                "--set=monitoring.prometheusRule.runbookUrl=" + url,
+                "--show-only=templates/prometheusrule.yaml"));
+        var runbook = Files.readString(Path.of("../docs/operations/alerts.md"));
+        for (var alert : alerts(Files.readString(RULES))) {
+            var rule = rules.split("- alert: " + alert + "\n", 2)[1].split("- alert: ", 2)[0];
+            assertTrue(rule.contains("runbook_url: " + url + "#" + alert.toLowerCase(Locale.ROOT) + "\n"), rule);
+            assertTrue(runbook.contains("\n### " + alert + "\n"), alert);
+        }
     }
 
     private static void testRules(Path directory, String rules, String tests) throws IOException {

@@ -16,14 +16,17 @@ import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Servers;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -55,6 +58,7 @@ class HelmChartIT {
             secure  | tls.client.extraDnsNames={actd.example.com}
             custom  | image.tag=latest
             custom  | restore.from=s3://bucket/prefix,restore.extraArgs={--at=10:42}
+            platform | restore.from=/backup/actd,zones.enabled=false
             """)
     void validValues_passLintAndStrictValidationAndRestrictedPodSecurity(String file, String settings) {
         var values = file.equals("default") ? IMAGE : values(file);
@@ -78,6 +82,17 @@ class HelmChartIT {
             backup.destination=/tmp/lost                         | destination
             fullnameOverride=a.b                                 | DNS label
             flags.voters=5                                       | flags.voters conflicts
+            flags.leader-zone=a                                  | use membership.leaderZone
+            flags.client-cert-auth=true                          | use tls.client
+            flags.discovery-srv=example.com                      | flags.discovery-srv conflicts
+            flags.quota-backend-byte=1                           | flags.quota-backend-byte is not a flag of actd
+            flags.logLevel=debug                                 | flags.logLevel is not a flag of actd
+            flags.metrics=extensiv                               | must be one of basic, extensive
+            flags.quota-backend-bytes=8Gi                        | must be a value of type int
+            flags.warm-up-duration=30                            | must be a value of type duration
+            flags.pre-vote=yes                                   | must be a value of type bool
+            serviceAccount.create=false,zones.source=node        | set serviceAccount.name
+            monitoring.prometheusRule.enabled=true,monitoring.podMonitor.enabled=true,monitoring.prometheusRule.disabledAlerts={ActdSlow} | no alert ActdSlow
             flags.force-new-cluster=true                         | replicaCount=1
             auth.existingSecret=root                             | needs auth.enabled
             tls.client.requireClientCertificates=true            | needs existingSecret
@@ -94,6 +109,99 @@ class HelmChartIT {
         var objects = output(run("helm", "template", CHART.toString(), IMAGE, "--kube-version=" + version));
         assertEquals(fromLabel, objects.contains("metadata.labels['topology.kubernetes.io/zone']"));
         assertEquals(!fromLabel, objects.contains("ClusterRole"));
+    }
+
+    @Test
+    void platformValues_upgradeAnExistingReleaseAndReachEveryObject() {
+        try (var release = new Release(api, "platform", servers.newDirectory())) {
+            release.upgrade(values("secure"), "--set=zones.source=node");
+            release.upgrade(values("platform"));
+            var manifest = output(api.run("helm", "", "get", "manifest", "actd", "--namespace=platform"));
+            var objects = Tools.json(output(
+                    api.run("kubectl", manifest, "get", "--namespace=platform", "--filename=-", "--output=json")));
+            for (var metadata : objects.required("items")
+                    .valueStream()
+                    .map(item -> item.path("metadata"))
+                    .toList()) {
+                assertEquals("storage", metadata.at("/labels/team").asText(), metadata::toString);
+                assertTrue(metadata.path("labels").has("empty"), metadata::toString);
+                assertEquals("storage", metadata.at("/annotations/owner").asText(), metadata::toString);
+            }
+            assertEquals(
+                    "keep",
+                    release.object("Secret", "actd-root")
+                            .at("/metadata/annotations/helm.sh~1resource-policy")
+                            .asText());
+            assertEquals(List.of("storage"), objects.findValue("subjects").findValuesAsText("name"));
+
+            var member = release.object("StatefulSet", "actd").at("/spec/template");
+            var backup = release.object("Deployment", "actd-backup").at("/spec/template");
+            var setup = release.object("Job", "actd-setup-.*").at("/spec/template");
+            for (var pod : List.of(member, backup, setup)) {
+                assertEquals("storage", pod.at("/metadata/labels/team").asText());
+                assertEquals(
+                        List.of("mirror", "other"),
+                        pod.at("/spec/imagePullSecrets").findValuesAsText("name"));
+                pod.findValuesAsText("image").forEach(image -> assertContains("mirror.invalid:5000/actd:", image));
+                assertEquals("prepare", pod.at("/spec/initContainers/0/name").asText());
+                assertTrue(pod.at("/spec/automountServiceAccountToken").asBoolean());
+            }
+            assertEquals("storage", member.at("/spec/serviceAccountName").asText());
+            assertEquals(
+                    720,
+                    member.at("/spec/containers/0/startupProbe/failureThreshold")
+                            .asInt());
+            assertEquals("proxy", member.at("/spec/containers/1/name").asText());
+            assertEquals("proxy", backup.at("/spec/containers/1/name").asText());
+            // An ordinary container would keep the Job from completing.
+            assertEquals(
+                    "Always", setup.at("/spec/initContainers/1/restartPolicy").asText());
+        }
+    }
+
+    @Test
+    void existingServiceAccounts_areUsedAndNotCreated() {
+        var objects = output(run(
+                "helm",
+                "template",
+                CHART.toString(),
+                IMAGE,
+                "--set=serviceAccount.create=false,serviceAccount.name=a,rbac.create=false,zones.source=node",
+                "--set=backup.enabled=true,backup.existingServiceAccount=b"));
+        assertContains("serviceAccountName: \"a\"", objects);
+        assertContains("serviceAccountName: \"b\"", objects);
+        assertFalse(objects.contains("kind: ServiceAccount") || objects.contains("kind: ClusterRole"), objects);
+    }
+
+    @Test
+    void twoSubcharts_takeTheParentsRegistryAndHaveTheirOwnSelectors(@TempDir Path parent) throws IOException {
+        Files.createSymbolicLink(Files.createDirectory(parent.resolve("charts")).resolve("actd"), CHART.toRealPath());
+        Files.writeString(parent.resolve("Chart.yaml"), """
+                apiVersion: v2
+                name: parent
+                version: 1.0.0
+                dependencies: [{name: actd, version: ">=0.0.0-0", alias: a}, {name: actd, version: ">=0.0.0-0", alias: b}]
+                """);
+        Files.writeString(parent.resolve("values.yaml"), """
+                global: {imageRegistry: mirror.invalid, security: {allowInsecureImages: true}}
+                a: {nameOverride: locks, image: {repository: team/actd}, podSecurityContext: {runAsUser: ""}}
+                b: {nameOverride: events, image: {repository: "localhost:5000/actd"}, podSecurityContext: {runAsUser: ""}}
+                """);
+        var objects = output(run("helm", "template", "app", parent.toString()));
+        for (var expected : List.of("mirror.invalid/team/actd:", "mirror.invalid/actd:", "app-locks", "app-events"))
+            assertContains(expected, objects);
+        assertFalse(objects.contains("app.kubernetes.io/name: actd") || objects.contains("runAsUser"), objects);
+    }
+
+    @Test
+    void notes_nameTheConsoleUnlessItIsDisabled() {
+        try (var release = new Release(api, "notes", servers.newDirectory())) {
+            release.upgrade();
+            assertContains("http://localhost:2379/ui/", release.notes());
+            assertContains("kubectl -n notes port-forward pod/actd-0 2379", release.notes());
+            release.upgrade("--set=flags.enable-console=false");
+            assertFalse(release.notes().contains("console"));
+        }
     }
 
     @Test
@@ -163,9 +271,13 @@ class HelmChartIT {
                     "enabled already", release.start("Job", "actd-setup-.*").awaitSuccess());
             assertFails("permission denied", first.exec("unset ETCDCTL_USER ETCDCTL_PASSWORD; actdctl get k"));
 
+            assertConsoleOpens(release, first);
+
             release.kubectl("scale", "statefulset/actd", "--replicas=4");
             var replica = release.startMember(3).await("readinessProbe");
-            try (var prometheus = new Prometheus(servers.newDirectory(), "any-name", List.of(first, replica, backup))) {
+            var targets =
+                    Stream.concat(voters.stream(), Stream.of(replica, backup)).toList();
+            try (var prometheus = new Prometheus(servers.newDirectory(), "any-name", targets)) {
                 output(replica.exec("actdctl put k saved"));
                 awaitOutput(
                         replica,
@@ -173,8 +285,8 @@ class HelmChartIT {
                         "(?s)actd-0 +\\w+ +a .*actd-1 +\\w+ +b .*actd-2 +\\w+ +c .*actd-3 +replica +- ");
                 awaitOutput(backup, "actdctl get k --backup /backup/actd", "saved");
                 prometheus.await(
-                        "count(actd:member:up) == 2 and count(actd:backup:up) == 1 unless on () ALERTS{severity='critical'}");
-                assertDashboardHasData(release, prometheus);
+                        "count(actd:member:up) == 4 and count(actd:backup:up) == 1 unless on () ALERTS{severity='critical'}");
+                assertDashboardAndAlertsHaveData(release, prometheus, first);
 
                 voters.forEach(pod -> pod.process().kill9());
                 prometheus.await(
@@ -249,8 +361,24 @@ class HelmChartIT {
         }
     }
 
+    /** Connects to the pod in place of a forwarded port, and verifies the certificate for the name in the notes. */
+    private static void assertConsoleOpens(Release release, LocalPod member) {
+        var url = Pattern.compile("https://\\S+/ui/")
+                .matcher(release.notes())
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
+        assertContains(
+                "<html",
+                output(member.exec(
+                        "curl -fsS --noproxy '*' --cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY"
+                                + " --connect-to ::" + member.endpoint("client") + " " + url)));
+    }
+
     /** Substitutes the variables as Grafana does for "All". */
-    private static void assertDashboardHasData(Release release, Prometheus prometheus) {
+    private static void assertDashboardAndAlertsHaveData(Release release, Prometheus prometheus, LocalPod member)
+            throws IOException {
         var dashboard = Tools.json(release.object("ConfigMap", "actd-dashboard")
                 .path("data")
                 .iterator()
@@ -258,15 +386,21 @@ class HelmChartIT {
                 .asText());
         var queries = dashboard.findValuesAsText("expr");
         assertFalse(queries.isEmpty());
-        // These have series only on the leader, under load or in trouble.
-        var mayBeEmpty =
-                Pattern.compile("alarms|round_trip|actd_client_|slowest|paused").asPredicate();
-        for (var query : queries) {
-            var substituted = query.replace("$job", "any-name")
-                    .replace("$__rate_interval", "5m")
-                    .replaceAll("\\$(cluster|namespace|instance)", ".*");
-            prometheus.await(mayBeEmpty.test(query) ? substituted + " or vector(0)" : substituted);
-        }
+        var selectors = Pattern.compile("\\b(etcd|actd|process)_\\w+(\\{.*?})?")
+                .matcher(Files.readString(CHART.resolve("monitoring/alerts.yaml")))
+                .results()
+                .map(selector -> selector.group());
+        output(member.exec("actdctl get k"));
+        Stream.concat(queries.stream(), selectors)
+                .map(query -> query.replace("$job", "any-name")
+                        .replace("$__rate_interval", "5m")
+                        .replaceAll("\\$(cluster|namespace|instance)", ".*")
+                        .replaceAll(" > 0$", ""))
+                // These series end soon after the last request.
+                .map(query -> query.matches("actd_(client|slowest)_.*") ? query + "[1h]" : query)
+                // This metric has no series until there is an alarm.
+                .map(query -> query.contains("server_alarms") ? query + " or vector(0)" : query)
+                .forEach(prometheus::await);
     }
 
     private static void assertLiveButNotReady(LocalPod pod) {

@@ -61,6 +61,11 @@ final class Release implements AutoCloseable {
                 .toArray(String[]::new));
     }
 
+    /** Returns the notes that Helm prints after an installation. */
+    String notes() {
+        return Tools.output(api.run("helm", "", "get", "notes", "actd", "--namespace=" + namespace));
+    }
+
     private void readObjects() {
         var kinds = "statefulsets,deployments,jobs,services,secrets,configmaps,persistentvolumeclaims,certificates";
         objects = Tools.json(kubectl("get", kinds, "--output=json"))

@@ -2,15 +2,21 @@ package io.actd.node.flag;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that {@code docs/reference/flags.md} matches the flag table. With {@code -Dactd.write}, regenerates the page.
+ * Checks that {@code docs/reference/flags.md} and the Helm chart's {@code flags.yaml} match the flag table. With {@code -Dactd.write},
+ * regenerates them.
  */
 class FlagPageTest {
     private static final Path PAGE = Path.of("..", "docs/reference/flags.md");
+    private static final Path CHART_FLAGS = Path.of("..", "deploy/helm/actd/flags.yaml");
 
     @Test
     void referencePage_matchesFlagTable() throws Exception {
@@ -35,8 +41,31 @@ class FlagPageTest {
                         .formatted(flag.name(), given, support(flag.support()), flag.help()));
             }
         });
-        if (System.getProperty("actd.write") != null) Files.writeString(PAGE, page);
-        assertEquals(page.toString(), Files.readString(PAGE));
+        assertGenerated(PAGE, page.toString());
+    }
+
+    @Test
+    void chartFlags_matchFlagTable() throws Exception {
+        var table = FlagTable.load();
+        var names = new TreeSet<>(table.names());
+        // These configure nothing.
+        table.groups().get("-").forEach(flag -> names.remove(flag.name()));
+        names.removeAll(List.of("help", "help-all", "version"));
+        var text = new StringBuilder("""
+                # The server's flags, each with its type or its choices. The chart checks the value "flags" against them.
+                # Generated from the flags.table files by: ./check FlagPageTest -Dactd.write=true
+                """);
+        for (var name : names) {
+            var type = table.find(name).orElseThrow().type();
+            var notation = type.choices().isEmpty() ? type.kind().name().toLowerCase(Locale.ROOT) : type.choices();
+            text.append(name + ": " + notation + "\n");
+        }
+        assertGenerated(CHART_FLAGS, text.toString());
+    }
+
+    private static void assertGenerated(Path file, String expected) throws IOException {
+        if (System.getProperty("actd.write") != null) Files.writeString(file, expected);
+        assertEquals(expected, Files.readString(file), "regenerate " + file + " with -Dactd.write=true");
     }
 
     private static String support(Flag.Support support) {

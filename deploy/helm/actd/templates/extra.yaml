@@ -1,0 +1,5 @@
+{{- range .Values.extraDeploy }}
+{{- $object := tpl (kindIs "string" . | ternary . (toYaml .)) $ }}
+---
+{{ $object }}
+{{- end }}
