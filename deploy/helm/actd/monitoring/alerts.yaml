@@ -163,7 +163,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The backup on {{ $labels.instance }} is down or saves no changes"
-          description: "Changes that are compacted before it resumes are missing from the backup."
+          description: "Changes that the members no longer have when it resumes are missing from the backup."
           runbook_url: "docs/operations/alerts.md#actdbackupstalled"
       - alert: ActdBackupAbsent
         expr: >-
