@@ -1,13 +1,9 @@
 package io.actd.pekko;
 
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.actd.client.Session;
-import io.actd.client.Settings;
 import io.actd.client.Store;
-import io.actd.client.Tls;
 import io.actd.client.recipes.ServiceRegistry;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,17 +52,22 @@ public final class ActdStore implements Extension {
     private @Nullable CompletableFuture<Session> session; // guarded by this
 
     private ActdStore(ExtendedActorSystem system) {
-        var config = system.settings().config().getConfig("actd");
-        this.prefix = config.getString("prefix");
-        this.sessionTimeout = config.getDuration("session-timeout");
-        if (sessionTimeout.toSeconds() < 1)
-            throw invalidSetting("session-timeout", "it must be at least a second", "15s");
-        this.store = connect(config);
+        var settings = ActdSettings.of(system.settings().config());
+        this.prefix = settings.prefix();
+        this.sessionTimeout = settings.sessionTimeout();
+        // The client is the first to parse the contents of the files.
+        this.store = ActdSettings.read(
+                "tls",
+                ActdSettings.TLS_EXAMPLE,
+                path -> Store.connect(settings.client().withHedgeDelay(HEDGE_DELAY)));
         try {
-            this.services = new ServiceRegistry(store, sessionTimeout, config.getString("service-prefix"));
-        } catch (IllegalArgumentException e) {
+            this.services = ActdSettings.read(
+                    "service-prefix",
+                    ActdSettings.SERVICE_PREFIX_EXAMPLE,
+                    path -> new ServiceRegistry(store, sessionTimeout, settings.servicePrefix()));
+        } catch (ConfigException e) {
             store.close();
-            throw invalidSetting("service-prefix", e.getMessage(), "\"/services/\"");
+            throw e;
         }
         this.log = Logging.getLogger(system, ActdStore.class);
         CoordinatedShutdown.get(system)
@@ -86,37 +87,6 @@ public final class ActdStore implements Extension {
     /** The extension of an actor system. */
     public static ActdStore get(ClassicActorSystemProvider system) {
         return ID.get(system);
-    }
-
-    private static Store connect(Config config) {
-        var settings = endpoints(config).withHedgeDelay(HEDGE_DELAY);
-        if (!config.getString("user").isEmpty())
-            settings = settings.withLogin(config.getString("user"), config.getString("password"));
-        try {
-            return Store.connect(settings.withTls(
-                    new Tls(file(config, "tls.trusted-ca"), file(config, "tls.certificate"), file(config, "tls.key"))));
-        } catch (IllegalArgumentException e) {
-            throw invalidSetting(
-                    "tls", e.getMessage(), "{ trusted-ca = ca.crt, certificate = shop.crt, key = shop.key }");
-        }
-    }
-
-    private static Settings endpoints(Config config) {
-        try {
-            return Settings.of(String.join(",", config.getStringList("endpoints")));
-        } catch (IllegalArgumentException | ConfigException.WrongType e) {
-            throw invalidSetting("endpoints", e.getMessage(), "[\"http://10.0.0.1:2379\"]");
-        }
-    }
-
-    private static ConfigException invalidSetting(String setting, @Nullable String why, String example) {
-        return new ConfigException.BadValue(
-                "actd." + setting, why + "; for example: actd." + setting + " = " + example);
-    }
-
-    private static @Nullable Path file(Config config, String name) {
-        var path = config.getString(name);
-        return path.isEmpty() ? null : Path.of(path);
     }
 
     /** The client, also for the application's own use. */

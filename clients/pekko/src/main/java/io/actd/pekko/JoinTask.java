@@ -1,5 +1,6 @@
 package io.actd.pekko;
 
+import io.actd.client.AccessDeniedException;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
@@ -19,6 +20,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.Extension;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.event.Logging;
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * node keys are gone but the ID remains, the nodes may only have been disconnected from the store, so a new node waits
  * a few seconds for them before it bootstraps a cluster.
  */
-final class JoinTask {
+final class JoinTask implements Extension {
     /** The reason for a shutdown when this node's cluster is no longer the one that the store knows. */
     record ClusterReplaced(String name) implements CoordinatedShutdown.Reason {}
 
@@ -75,13 +77,16 @@ final class JoinTask {
         this.thread = Threads.unstarted("actd-join-" + name, this::run);
     }
 
-    CompletionStage<Done> start() {
+    void start() {
         cluster.registerOnMemberUp(() -> {
             up.countDown();
             joined.complete(Done.getInstance());
         });
         CoordinatedShutdown.get(system).addTask(CoordinatedShutdown.PhaseClusterShutdown(), "actd join", this::leave);
         thread.start();
+    }
+
+    CompletionStage<Done> joined() {
         return joined.minimalCompletionStage();
     }
 
@@ -90,16 +95,30 @@ final class JoinTask {
             while (!processId.equals(clusterId) && !isAdmitted()) {
                 try {
                     tryJoin();
+                } catch (AccessDeniedException e) {
+                    fail(e, "check actd.user, actd.password and the user's permissions for " + store.prefix());
+                    return;
                 } catch (StoreException e) {
                     emptySince = 0;
-                    warnRateLimited(e);
+                    warnRateLimited(
+                            "cannot join cluster " + name + " while the store is unreachable: " + e.getMessage());
                     TimeUnit.MILLISECONDS.sleep(RETRY_DELAY_MILLIS);
                 }
             }
             keepRegistered();
         } catch (InterruptedException e) {
             // the actor system is terminating
+        } catch (RuntimeException e) {
+            fail(e, "check the keys under " + nodes);
         }
+    }
+
+    /** Shuts the node down, because it would otherwise run without a cluster and nobody might notice. */
+    private void fail(RuntimeException cause, String advice) {
+        if (stopped.getCount() == 0) return;
+        log.error(cause, "shutting down: cannot join cluster {}: {}; {}", name, cause.getMessage(), advice);
+        joined.completeExceptionally(cause);
+        CoordinatedShutdown.get(system).run(CoordinatedShutdown.clusterJoinUnsuccessfulReason());
     }
 
     /** True before the node is up, too: a cluster may wait for more members. */
@@ -107,10 +126,10 @@ final class JoinTask {
         return up.getCount() == 0 || cluster.selfMember().status() != MemberStatus.removed();
     }
 
-    private void warnRateLimited(StoreException e) {
-        if (System.nanoTime() - lastWarningNanos < WARNING_INTERVAL.toNanos()) return;
+    private void warnRateLimited(String message) {
+        if (stopped.getCount() == 0 || System.nanoTime() - lastWarningNanos < WARNING_INTERVAL.toNanos()) return;
         lastWarningNanos = System.nanoTime();
-        log.warning("cannot join cluster {} while the store is unreachable: {}", name, e.getMessage());
+        log.warning(message);
     }
 
     private Session session() {
@@ -179,6 +198,8 @@ final class JoinTask {
         log.info("joining cluster {} at {}", name, addresses);
         cluster.joinSeedNodes(addresses);
         up.await(JOIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        if (!isAdmitted())
+            warnRateLimited("cannot join cluster " + name + ": no node has admitted " + self + ": " + addresses);
     }
 
     /** Keeps this node's key registered, so that other nodes find the cluster. */
@@ -214,6 +235,7 @@ final class JoinTask {
                 current.lost().thenRun(lost::countDown);
                 lost.await();
             } catch (StoreException e) {
+                warnRateLimited("cannot register this node in cluster " + name + ": " + e.getMessage());
                 TimeUnit.MILLISECONDS.sleep(RETRY_DELAY_MILLIS);
             }
         }
@@ -223,6 +245,8 @@ final class JoinTask {
     private CompletionStage<Done> leave() {
         stopped.countDown();
         thread.interrupt();
+        joined.completeExceptionally(
+                new IllegalStateException("the node shut down before it was up in cluster " + name));
         return CompletableFuture.runAsync(
                         () -> {
                             var last = session;

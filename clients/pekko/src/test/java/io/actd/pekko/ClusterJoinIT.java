@@ -2,10 +2,12 @@ package io.actd.pekko;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigException;
+import io.actd.client.AccessDeniedException;
 import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.Store;
@@ -34,6 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ActdTest
 @Tag("slow")
 class ClusterJoinIT {
+    private static final String EXTENSION = "pekko.extensions = [io.actd.pekko.ClusterJoin]\n";
+
     private static void terminate(List<ActorSystem> systems) {
         systems.forEach(ActorSystem::terminate);
         for (var system : systems)
@@ -160,34 +164,57 @@ class ClusterJoinIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "actd.session-timeout = 15",
-                "actd.service-prefix = services",
-                "actd.endpoints = [\"http://db1:99999\"]",
-                "actd.tls = { key = alone.key }"
-            })
-    void invalidSetting_isReportedWithExample(String wrong, ActdCluster store) {
-        var system = TestActorSystems.start(store.endpoints(), "pekko.actor.provider = local, " + wrong);
+    @Test
+    void extensionEntry_formsTheClusterWithoutCode(ActdCluster cluster) throws Exception {
+        var systems = new ArrayList<ActorSystem>();
         try {
-            var text = assertThrows(ConfigException.class, () -> ActdStore.get(system))
-                    .getMessage();
-            assertTrue(text.contains("for example: " + wrong.split("=")[0]), text);
+            for (int i = 0; i < 2; i++)
+                systems.add(TestActorSystems.start(cluster.endpoints(), EXTENSION + "actd.join.name = entry"));
+            for (var system : systems) await(() -> members(system) == 2);
+            for (var system : systems) {
+                ClusterJoin.cluster(system).toCompletableFuture().get(60, TimeUnit.SECONDS);
+                assertTrue(
+                        ClusterJoin.cluster(system).toCompletableFuture().isDone(), "a call started another attempt");
+            }
+        } finally {
+            terminate(systems);
+        }
+    }
+
+    @Test
+    void wrongPassword_shutsTheNodeDown(ActdCluster cluster, Store store) throws Exception {
+        store.auth().addUser("root", "secret");
+        store.auth().addRole("root");
+        store.auth().grantRole("root", "root");
+        store.auth().enable();
+        var system = TestActorSystems.start(cluster.endpoints(), EXTENSION + "actd { user = root, password = wrong }");
+        try {
+            var joined = ClusterJoin.cluster(system).toCompletableFuture();
+            var failure = assertThrows(ExecutionException.class, () -> joined.get(60, TimeUnit.SECONDS));
+            assertInstanceOf(AccessDeniedException.class, failure.getCause());
+            system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+            assertEquals(
+                    CoordinatedShutdown.clusterJoinUnsuccessfulReason(),
+                    CoordinatedShutdown.get(system).getShutdownReason().orElseThrow());
         } finally {
             terminate(List.of(system));
         }
     }
 
-    @Test
-    void emptyClusterName_isRejected(ActdCluster store) {
-        var system = TestActorSystems.start(store.endpoints(), "actd.join.name = \"\"");
-        try {
-            var failure = assertThrows(ConfigException.class, () -> ClusterJoin.cluster(system));
-            assertTrue(failure.getMessage().contains("actd.join.name = \"orders\""), failure.getMessage());
-        } finally {
-            terminate(List.of(system));
-        }
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "actd.join.name = \"\"",
+                "actd.service-prefix = services",
+                "actd.tls = { trusted-ca = pom.xml }, actd.endpoints = \"https://127.0.0.1:1\"",
+                "pekko.cluster.seed-nodes = [\"pekko://orders@127.0.0.1:1\"]"
+            })
+    void extensionEntryWithInvalidSetting_failsTheStart(String wrong, ActdCluster store) {
+        var failure =
+                assertThrows(ConfigException.class, () -> TestActorSystems.start(store.endpoints(), EXTENSION + wrong));
+        assertTrue(
+                failure.getMessage().startsWith("Invalid value at '" + wrong.split(" ")[0] + "'"),
+                failure.getMessage());
     }
 
     @Test

@@ -6,15 +6,20 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 
 /**
- * Fails the start of an actor system with an {@link IllegalStateException} if its version of Pekko is not supported.
- * Otherwise a linkage error would stop the application later, for example at its first recovery: in Pekko 2, the methods
- * of journals and snapshot stores have other return types.
+ * Fails the start of an actor system that could not use the store.
+ *
+ * <ul>
+ *   <li>An unsupported version of Pekko causes an {@link IllegalStateException}. Otherwise a linkage error would stop the
+ *     application later: in Pekko 2, the methods of journals and snapshot stores have other return types.
+ *   <li>An invalid setting causes a {@link com.typesafe.config.ConfigException}. Otherwise the first plugin to need the store
+ *     would fail inside an actor, and Pekko would blame that plugin, for example with "Invalid lease configuration".
+ * </ul>
  */
-public final class PekkoVersionCheck extends AbstractExtensionId<Extension> {
+public final class StartupCheck extends AbstractExtensionId<Extension> {
     private static final Pattern SUPPORTED = Pattern.compile("1\\.[1-9].*");
 
     /** Called by Pekko, for {@code pekko.library-extensions}. */
-    public PekkoVersionCheck() {}
+    public StartupCheck() {}
 
     @Override
     public Extension createExtension(ExtendedActorSystem system) {
@@ -23,6 +28,7 @@ public final class PekkoVersionCheck extends AbstractExtensionId<Extension> {
             throw new IllegalStateException(
                     "actd-pekko requires Apache Pekko 1.1 or a later 1.x, but the class path has Pekko " + version);
         }
+        ActdSettings.of(system.settings().config());
         return new Extension() {};
     }
 }
