@@ -3,11 +3,7 @@ package io.actd.cli.actdctl;
 import io.actd.cli.common.PointInTime;
 import io.actd.protocol.extension.Change;
 import io.actd.protocol.extension.ChangesRequest;
-import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.mvcc.Event;
-import io.actd.statemachine.kv.Range;
-import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,8 +15,9 @@ import picocli.CommandLine.Option;
         description = "Prints every put and deletion under a prefix, oldest first.",
         footer = {
             "",
-            "Example:",
+            "Examples:",
             "  actdctl changes config/ --from 10:30 --to 10:45",
+            "  actdctl changes /registry/ --from 1d --deletes-only --exclude /registry/events/ --backup /backup",
             "",
             "POINT is " + PointInTime.FORMS + ".",
             "Each line has the revision, the time, PUT or DELETE, the key, and the value that was put or deleted."
@@ -29,7 +26,7 @@ final class ChangesCommand extends ClientCommand {
     @Option(
             names = "--from",
             paramLabel = "POINT",
-            description = "prints the changes after this point (default: the last compaction)")
+            description = "prints the changes after this point (default: the oldest one available)")
     @Nullable
     String from;
 
@@ -52,39 +49,42 @@ final class ChangesCommand extends ClientCommand {
     boolean byRevision;
 
     @Mixin
+    ChangeFilter filter = new ChangeFilter();
+
+    @Mixin
+    BackupOptions backup = new BackupOptions();
+
+    @Mixin
     KubernetesOutput kubernetes = new KubernetesOutput(this);
 
     @Override
     int run() {
         requireArgs(0, 1, "changes takes at most one argument: a prefix");
         requireFormat("simple", "json");
-        var range = Range.of(args.isEmpty() ? List.of("") : args, true, false);
+        var range = Range.ofPrefixes(args).getFirst();
         var request = ChangesRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.end())
                 .setNewestFirst(newestFirst)
                 .setByRevision(byRevision)
-                .setKeysOnly(keysOnly);
-        if (from != null) request.setAfterRevision(new RevisionResolver(this).resolve("--from", from));
-        if (to != null) request.setToRevision(new RevisionResolver(this).resolve("--to", to));
-        long compacted = forEach(this, request, limit > 0 ? limit : Long.MAX_VALUE, this::print);
-        if (from == null && compacted > 1)
-            printError("the changes up to revision " + compacted + " have been compacted");
-        return 0;
-    }
-
-    /** Reads up to {@code limit} changes page by page, and returns the revision of the last compaction, or 0. */
-    static long forEach(ClientCommand command, ChangesRequest.Builder request, long limit, Consumer<Change> action) {
-        for (long left = limit; ; ) {
-            var page = command.call(
-                    ExtensionGrpc.getChangesMethod(), request.setLimit(left).build());
-            page.getChangesList().forEach(action);
-            left -= page.getChangesCount();
-            if (left <= 0 || page.getNextPageToken().isEmpty()) return page.getCompactRevision();
-            if (request.getToRevision() == 0)
-                request.setToRevision(page.getHeader().getRevision());
-            request.setPageToken(page.getNextPageToken());
+                .setKeysOnly(keysOnly)
+                .setDeletesOnly(filter.deletesOnly)
+                .addAllExcludePrefixes(filter.excludedPrefixes())
+                .setLimit(limit > 0 ? limit : Long.MAX_VALUE)
+                .build();
+        var start = PointInTime.parseIfSet("--from", from);
+        var end = PointInTime.parseIfSet("--to", to);
+        try (var history = backup.open(this)) {
+            long missing = history.changes(request, start, end, this::print);
+            if (from == null && missing > 1) {
+                flush();
+                printError("The changes up to revision " + missing
+                        + (backup.location == null
+                                ? " have been compacted. " + BackupOptions.ADVICE
+                                : " are not in this series of the backup."));
+            }
         }
+        return 0;
     }
 
     private void print(Change change) {

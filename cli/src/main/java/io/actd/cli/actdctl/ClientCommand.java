@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandRunner;
+import io.actd.extensions.timetravel.Prefixes;
 import io.actd.node.rpc.RpcClient;
 import io.actd.node.rpc.RpcException;
 import io.actd.node.rpc.TlsOptions;
@@ -222,9 +223,20 @@ abstract class ClientCommand implements Callable<Integer> {
     record Range(ByteString key, ByteString end) {
         static Range of(List<String> args, boolean prefix, boolean fromKey) {
             var key = bytes(args.getFirst());
-            if (prefix) return key.isEmpty() ? new Range(ZERO_BYTE, ZERO_BYTE) : new Range(key, prefixEnd(key));
+            if (prefix) return ofPrefix(key);
             if (fromKey) return new Range(key.isEmpty() ? ZERO_BYTE : key, ZERO_BYTE);
             return new Range(key, args.size() > 1 ? bytes(args.get(1)) : ByteString.EMPTY);
+        }
+
+        static Range ofPrefix(ByteString prefix) {
+            return prefix.isEmpty() ? new Range(ZERO_BYTE, ZERO_BYTE) : new Range(prefix, prefixEnd(prefix));
+        }
+
+        /** Returns disjoint, ascending ranges for the keys with any of these prefixes. Without a prefix, that is all keys. */
+        static List<Range> ofPrefixes(List<String> args) {
+            if (args.isEmpty()) return List.of(ofPrefix(ByteString.EMPTY));
+            var prefixes = new Prefixes(args.stream().map(RawArguments::bytes).toList());
+            return prefixes.disjoint().stream().map(Range::ofPrefix).toList();
         }
 
         RangeRequest.Builder get() {

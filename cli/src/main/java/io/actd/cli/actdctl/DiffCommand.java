@@ -2,14 +2,10 @@ package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
 import io.actd.cli.common.PointInTime;
-import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.mvcc.KeyValue;
-import io.actd.statemachine.kv.Range;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeSet;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,12 +13,13 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "diff",
-        customSynopsis = "[PREFIX] --from POINT [--to POINT]",
+        customSynopsis = "[PREFIX...] --from POINT [--to POINT]",
         description = "Prints how keys differ between two revisions or times.",
         footer = {
             "",
-            "Example:",
+            "Examples:",
             "  actdctl diff config/ --from 120 --to 150",
+            "  actdctl diff config/ --from 2d --to 1d --backup /backup",
             "",
             "POINT is " + PointInTime.FORMS + ".",
             "Old values are marked with -, new values with +."
@@ -40,35 +37,41 @@ final class DiffCommand extends ClientCommand {
     List<Long> revisions = List.of();
 
     @Mixin
+    ChangeFilter filter = new ChangeFilter();
+
+    @Mixin
+    BackupOptions backup = new BackupOptions();
+
+    @Mixin
     KubernetesOutput kubernetes = new KubernetesOutput(this);
 
     @Override
     int run() {
-        requireArgs(0, 1, "diff takes at most one argument: a prefix");
         if (from == null && revisions.isEmpty()) throw badArguments("diff needs --rev or --from: the earlier revision");
         requireFormat("simple");
-        var compared = new ArrayList<>(revisions);
-        if (from != null) compared.addFirst(new RevisionResolver(this).resolve("--from", from));
-        if (to != null) compared.addLast(to.equals("0") ? 0 : new RevisionResolver(this).resolve("--to", to));
+        var compared = new ArrayList<PointInTime>();
+        if (from != null) compared.add(PointInTime.parse("--from", from));
+        for (long revision : revisions) compared.add(new PointInTime.Revision(Math.max(0, revision)));
+        if (to != null) compared.add(PointInTime.parse("--to", to));
         if (compared.size() > 2) throw badArguments("diff compares two revisions");
-        if (compared.getFirst() < 1) throw badArguments("the first revision of a store is 1");
-        var before = keyValues(compared.getFirst());
-        var after = keyValues(compared.size() < 2 ? 0 : compared.getLast());
-        var keys = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
-        keys.addAll(before.keySet());
-        keys.addAll(after.keySet());
-        for (var key : keys) {
-            var old = before.get(key);
-            var now = after.get(key);
-            if (old != null && now != null && old.getValue().equals(now.getValue())) continue;
-            if (kubernetes.printDiff(
-                    key,
-                    old == null ? ByteString.EMPTY : old.getValue(),
-                    now == null ? ByteString.EMPTY : now.getValue())) continue;
-            if (old != null) printChange("- ", old);
-            if (now != null) printChange("+ ", now);
+        boolean toLatest = compared.size() < 2 || compared.getLast().equals(new PointInTime.Revision(0));
+        var ranges = Range.ofPrefixes(args);
+        try (var history = backup.open(this)) {
+            var before = history.keys(compared.getFirst(), ranges);
+            var after = history.keys(toLatest ? null : compared.getLast(), ranges);
+            filter.merge(before.keyValues(), after.keyValues(), this::printDifference);
         }
         return 0;
+    }
+
+    private void printDifference(@Nullable KeyValue old, @Nullable KeyValue now) {
+        if (old != null && now != null && old.getValue().equals(now.getValue())) return;
+        if (kubernetes.printDiff(
+                Objects.requireNonNull(old == null ? now : old).getKey(),
+                old == null ? ByteString.EMPTY : old.getValue(),
+                now == null ? ByteString.EMPTY : now.getValue())) return;
+        if (old != null) printChange("- ", old);
+        if (now != null) printChange("+ ", now);
     }
 
     private void printChange(String sign, KeyValue kv) {
@@ -76,13 +79,5 @@ final class DiffCommand extends ClientCommand {
         print(kv.getKey());
         print(" ");
         bytes(kv.getValue());
-    }
-
-    private Map<ByteString, KeyValue> keyValues(long revision) {
-        var range = Range.of(args.isEmpty() ? List.of("") : args, true, false);
-        var request = range.get().setRevision(revision);
-        var keyValues = new LinkedHashMap<ByteString, KeyValue>();
-        call(KVGrpc.getRangeMethod(), request.build()).getKvsList().forEach(kv -> keyValues.put(kv.getKey(), kv));
-        return keyValues;
     }
 }

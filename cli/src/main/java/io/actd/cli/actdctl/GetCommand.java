@@ -1,10 +1,6 @@
 package io.actd.cli.actdctl;
 
-import io.actd.cli.actdutl.BackupState;
-import io.actd.cli.backup.Backup;
-import io.actd.cli.backup.RestorePoint;
 import io.actd.cli.common.CommandException;
-import io.actd.cli.common.CommandRunner;
 import io.actd.cli.common.PointInTime;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.KVGrpc;
@@ -12,12 +8,8 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeRequest.SortOrder;
 import io.actd.protocol.api.RangeRequest.SortTarget;
 import io.actd.protocol.api.RangeResponse;
-import io.actd.statemachine.kv.Range;
-import io.actd.statemachine.range.DeferredResponse;
-import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -73,19 +65,8 @@ final class GetCommand extends ClientCommand {
     @Option(names = "--at", paramLabel = "POINT", description = "reads at " + PointInTime.FORMS)
     String at = "";
 
-    @Option(
-            names = "--backup",
-            paramLabel = "LOCATION",
-            description = "reads from this directory or s3:// URL of \"backup run\" instead of the cluster")
-    @Nullable
-    String backup;
-
-    @Option(
-            names = "--series",
-            paramLabel = "NAME",
-            description = "the series of the backup to use, if several have the revision")
-    @Nullable
-    String series;
+    @Mixin
+    BackupOptions backup = new BackupOptions();
 
     @Option(names = "--keys-only", description = "prints only keys")
     boolean keysOnly;
@@ -118,7 +99,8 @@ final class GetCommand extends ClientCommand {
     RangeRequest request() {
         var request = requestWithoutRevision();
         if (at.isEmpty()) return request.setRevision(revision).build();
-        return request.setRevision(new RevisionResolver(this, request.getSerializable()).resolve("--at", at))
+        return request.setRevision(
+                        new ClusterHistory(this).revision(PointInTime.parse("--at", at), request.getSerializable()))
                 .build();
     }
 
@@ -169,30 +151,25 @@ final class GetCommand extends ClientCommand {
 
     @Override
     int run() {
-        var request = backup == null ? request() : requestWithoutRevision().build();
-        if (series != null && backup == null) throw badArguments("`--series` requires `--backup`");
+        var request =
+                backup.location == null ? request() : requestWithoutRevision().build();
         if (countOnly && !format().equals("fields"))
             throw badArguments("--count-only is only for `--write-out=fields`");
         if (valueOnly && !format().equals("simple"))
             throw badArguments("print-value-only is only for `--write-out=simple`");
         requireFormat("simple", "json", "protobuf", "fields");
-        if (backup != null) return print(readBackup(backup, request));
+        try (var history = backup.open(this)) {
+            if (history instanceof BackupHistory saved) return print(readBackup(saved, request));
+        }
         return print(stream ? readStreamed(request) : call(KVGrpc.getRangeMethod(), request));
     }
 
-    private RangeResponse readBackup(String location, RangeRequest request) {
+    private RangeResponse readBackup(BackupHistory saved, RangeRequest request) {
         if (request.getKey().isEmpty()) throw CommandException.error(EtcdError.KEY_NOT_PROVIDED.text());
         var time = !at.isEmpty()
                 ? PointInTime.parse("--at", at)
                 : revision > 0 ? new PointInTime.Revision(revision) : null;
-        try (var files = Backup.open(location, ClientCommand::printError)) {
-            return BackupState.read(
-                    RestorePoint.of(files, time, series),
-                    state -> (RangeResponse) DeferredResponse.ofRange(state.store(), request, state::header)
-                            .readAll());
-        } catch (IOException e) {
-            throw CommandException.error(CommandRunner.reason(e));
-        }
+        return saved.range(saved.find(time), request);
     }
 
     private RangeResponse readStreamed(RangeRequest request) {

@@ -25,14 +25,21 @@ import picocli.CommandLine.Option;
 @Command(
         name = "history",
         customSynopsis = "KEY",
-        description = "Prints the uncompacted versions and deletions of a key, newest first.",
-        footer = {"", "Example:", "  actdctl history greeting --limit 5"})
+        description = "Prints the versions and deletions of a key, newest first.",
+        footer = {"", "Examples:", "  actdctl history greeting --limit 5", "  actdctl history greeting --backup /backup"
+        })
 final class HistoryCommand extends ClientCommand {
     private static final long PROGRESS_INTERVAL_NANOS = 50_000_000;
     private static final Duration DEFAULT_WATCH_TIMEOUT = Duration.ofMinutes(1);
 
     @Option(names = "--limit", description = "maximum number of results")
     long limit = Long.MAX_VALUE;
+
+    @Option(names = "--deletes-only", description = "prints only the deletions")
+    boolean deletesOnly;
+
+    @Mixin
+    BackupOptions backup = new BackupOptions();
 
     @Mixin
     KubernetesOutput kubernetes = new KubernetesOutput(this);
@@ -41,48 +48,73 @@ final class HistoryCommand extends ClientCommand {
     private @Nullable NavigableSet<Long> deletions;
 
     private long printed;
+    private boolean existed;
 
     @Override
     int run() {
         requireArgs(1, 1, "history needs one argument: the key");
         requireFormat("simple", "json");
         var key = bytes(args.getFirst());
-        var current = RangeRequest.newBuilder().setKey(key).setCountOnly(true).build();
-        long revision = call(KVGrpc.getRangeMethod(), current).getHeader().getRevision();
-        if (limit > 0) revision = printWithTimes(key, revision);
-        while (printed < limit) {
-            var change = revision == 0 ? null : lastChange(key, revision);
-            if (change == null) {
-                if (printed == 0) printError(GoText.quote(key) + " never existed, or its history was compacted");
-                break;
+        if (key.isEmpty()) throw CommandException.error(EtcdError.KEY_NOT_PROVIDED.text());
+        if (limit <= 0) return 0;
+        try (var history = backup.open(this)) {
+            switch (history) {
+                case ClusterHistory cluster -> printFromCluster(cluster, key);
+                case BackupHistory saved -> printFromBackup(saved, key);
             }
-            print(change, 0);
-            revision = change.getModRevision() - 1;
         }
         return 0;
     }
 
-    /**
-     * Prints the changes up to a revision that an actd server lists with their times. Returns the revision at which to
-     * continue without times, or 0 if there is nothing older.
-     */
-    private long printWithTimes(ByteString key, long revision) {
-        var request =
-                ChangesRequest.newBuilder().setKey(key).setToRevision(revision).setNewestFirst(true);
+    private void printFromCluster(ClusterHistory cluster, ByteString key) {
+        long revision = cluster.header(new Range(key, ByteString.EMPTY)).getRevision();
         try {
-            return ChangesCommand.forEach(
-                    this, request, limit, change -> print(change.getEvent().getKv(), change.getUnixMillis()));
+            revision = printWithTimes(cluster, key, new PointInTime.Revision(revision));
         } catch (RpcException e) {
-            if (e.code() == RpcException.UNIMPLEMENTED || e.text().equals(EtcdError.NOT_CAPABLE.text()))
-                return revision;
-            throw e;
+            if (e.code() != RpcException.UNIMPLEMENTED && !e.text().equals(EtcdError.NOT_CAPABLE.text())) throw e;
+        }
+        while (printed < limit) {
+            var change = revision == 0 ? null : lastChange(key, revision);
+            if (change == null) {
+                if (existed) return;
+                printError(GoText.quote(key) + (deletesOnly ? " was never deleted" : " never existed")
+                        + ", or its history was compacted. " + BackupOptions.ADVICE);
+                return;
+            }
+            print(change, 0);
+            revision = change.getModRevision() - 1;
         }
     }
 
+    /** The last line is the version with which the changes of the backup begin. */
+    private void printFromBackup(BackupHistory saved, ByteString key) {
+        printWithTimes(saved, key, null);
+        if (printed < limit && !deletesOnly) {
+            var request = RangeRequest.newBuilder().setKey(key).build();
+            saved.range(saved.find(null).startOfChanges(), request).getKvsList().forEach(kv -> print(kv, 0));
+        }
+        if (!existed)
+            printError("This series of the backup has no " + (deletesOnly ? "deletion" : "version") + " of "
+                    + GoText.quote(key));
+    }
+
+    /** Prints the changes up to a point. Returns the revision at which to continue without times, or 0 if nothing is older. */
+    private long printWithTimes(History history, ByteString key, @Nullable PointInTime to) {
+        var request = ChangesRequest.newBuilder()
+                .setKey(key)
+                .setNewestFirst(true)
+                .setDeletesOnly(deletesOnly)
+                .setLimit(limit);
+        return history.changes(
+                request.build(), null, to, change -> print(change.getEvent().getKv(), change.getUnixMillis()));
+    }
+
     private void print(KeyValue change, long unixMillis) {
+        existed = true;
+        boolean deleted = change.getVersion() == 0;
+        if (deletesOnly && !deleted) return;
         printed++;
         var time = unixMillis == 0 ? "" : ", " + PointInTime.exactText(unixMillis);
-        boolean deleted = change.getVersion() == 0;
         if (format().equals("json")) {
             var json = GoJson.object(change, false);
             if (unixMillis != 0) json.put("unix_millis", unixMillis);

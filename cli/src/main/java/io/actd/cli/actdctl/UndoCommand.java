@@ -9,10 +9,11 @@ import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
-import io.actd.statemachine.kv.Range;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Scanner;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,12 +21,13 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "undo",
-        customSynopsis = "PREFIX --to POINT",
+        customSynopsis = "PREFIX... --to POINT",
         description = "Restores all keys with a prefix to an earlier state.",
         footer = {
             "",
-            "Example:",
+            "Examples:",
             "  actdctl undo config/ --to 10:42",
+            "  actdctl undo /registry/{configmaps,deployments}/shop/ --to 1d --backup /backup",
             "",
             "POINT is " + PointInTime.FORMS + ".",
             "The preview marks current values with - and restored values with +.",
@@ -34,6 +36,7 @@ import picocli.CommandLine.Option;
         })
 final class UndoCommand extends ClientCommand {
     private static final int MAX_SHOWN_VALUE_BYTES = 200;
+    private static final int MAX_PROGRESS_LINES = 100;
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
     @Option(names = "--to", paramLabel = "POINT", description = "the revision or time to restore")
@@ -51,40 +54,123 @@ final class UndoCommand extends ClientCommand {
     @Option(names = "--limit", description = "maximum number of keys in the preview (default 100)")
     long limit = 100;
 
+    @Option(names = "--force", description = "accepts the backup of another cluster")
+    boolean force;
+
+    @Mixin
+    ChangeFilter filter = new ChangeFilter();
+
+    @Mixin
+    BackupOptions backup = new BackupOptions();
+
     @Mixin
     KubernetesOutput kubernetes = new KubernetesOutput(this);
 
+    /**
+     * An undo after its preview.
+     *
+     * @param seriesFlag selects the series of the backup; empty for the history of the cluster
+     * @param skipped the skipped keys that no step reports
+     * @param step applies the step with this index; called in ascending order
+     */
+    private record Plan(
+            UndoResponse preview,
+            long revision,
+            String seriesFlag,
+            int steps,
+            long skipped,
+            IntFunction<UndoResponse> step) {
+        String howToContinue() {
+            return "repeat the command with --to " + revision + seriesFlag + " to continue"
+                    + (seriesFlag.isEmpty() ? ", before that revision is compacted." : ".");
+        }
+    }
+
     @Override
     int run() {
-        requireArgs(1, 1, "undo needs one argument: a prefix");
+        requireArgs(1, Integer.MAX_VALUE, "undo needs an argument: a prefix");
         if (to == null) throw badArguments("undo needs --to: the revision or time to restore");
         requireFormat("simple", "json");
-        boolean json = format().equals("json");
-        if (json && !yes && !dryRun) throw badArguments("with `--write-out=json`, undo needs `--yes` or `--dry-run`");
-        var range = Range.of(args, true, false);
-        long revision = new RevisionResolver(this).resolve("--to", to);
+        if (format().equals("json") && !yes && !dryRun)
+            throw badArguments("with `--write-out=json`, undo needs `--yes` or `--dry-run`");
+        var ranges = Range.ofPrefixes(args);
+        var point = PointInTime.parse("--to", to);
+        try (var history = backup.open(this)) {
+            if (history instanceof ClusterHistory cluster && ranges.size() == 1 && !filter.isSet())
+                return undoOnServer(ranges.getFirst(), cluster.revision(point, false));
+            if (history instanceof BackupHistory saved) checkCluster(saved, ranges);
+            return undoWithTransactions(history, point, ranges);
+        }
+    }
+
+    private int undoOnServer(Range range, long revision) {
         var request = UndoRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.end())
                 .setToRevision(revision);
-
-        var preview = undo(request.clone()
-                .setDryRun(true)
-                .setAllowSteps(true)
-                .setLimit(limit)
-                .build());
-        var steps = preview.getStepsList();
-        if (!json) printPreview(preview, revision);
-        if (steps.size() > 1) {
-            flush();
-            printError("This is too large for one atomic write. It takes " + steps.size()
-                    + " steps, and clients see the states between them.\nIf it is interrupted, "
-                    + howToContinue(revision));
+        UndoResponse preview;
+        try {
+            preview = undo(request.clone().setDryRun(true).setAllowSteps(true).setLimit(limit));
+        } catch (RpcException e) {
+            throw ClusterHistory.withAdvice(e);
         }
-        if (dryRun || changes(preview) == 0) return printFormatted(preview, () -> {}, null);
+        request.setUnchangedSince(preview.getHeader().getRevision());
+        var steps = preview.getStepsList();
+        if (steps.isEmpty()) return execute(new Plan(preview, revision, "", 1, 0, index -> undo(request)));
+        long skippedInSteps =
+                steps.stream().mapToLong(UndoResponse.Step::getSkipped).sum();
+        return execute(new Plan(preview, revision, "", steps.size(), preview.getSkipped() - skippedInSteps, index -> {
+            var step = steps.get(index);
+            var part = request.clone().setKey(step.getKey());
+            return undo(step.getNextKey().isEmpty() ? part : part.setRangeEnd(step.getNextKey()));
+        }));
+    }
+
+    private UndoResponse undo(UndoRequest.Builder request) {
+        return client().call(ExtensionGrpc.getUndoMethod(), request.build(), flags().timeoutOr(DEFAULT_TIMEOUT));
+    }
+
+    /** Restoring a backup takes long, so this first finds out whether the cluster is the right one, and lets the user read. */
+    private void checkCluster(BackupHistory saved, List<Range> ranges) {
+        long clusterId = 0;
+        for (var range : ranges)
+            clusterId = new ClusterHistory(this).header(range).getClusterId();
+        var savedCluster = saved.cluster();
+        if (force || savedCluster.isEmpty() || savedCluster.equals(Long.toHexString(clusterId))) return;
+        throw CommandException.error(backup.location + " is the backup of cluster " + savedCluster + ", and this is "
+                + Long.toHexString(clusterId) + ": check --endpoints, or add --force to copy its keys to this cluster");
+    }
+
+    private int undoWithTransactions(History history, PointInTime point, List<Range> ranges) {
+        // A restored cluster reuses revisions, so a revision alone may be ambiguous in a backup.
+        var series = history instanceof BackupHistory saved
+                ? " --series " + saved.find(point).series().name()
+                : "";
+        var old = history.keys(point, ranges);
+        try (var undo = new TxnUndo(this, flags().timeoutOr(DEFAULT_TIMEOUT))) {
+            var preview = undo.plan(old, ranges, filter, limit);
+            var changes = undo.changes();
+            return execute(new Plan(
+                    preview,
+                    old.revision(),
+                    series,
+                    undo.countSteps(),
+                    preview.getSkipped(),
+                    index -> undo.applyStep(changes)));
+        }
+    }
+
+    private int execute(Plan plan) {
+        if (!format().equals("json")) printPreview(plan.preview, plan.revision);
+        if (plan.steps > 1) {
+            flush();
+            printError("This is too large for one atomic write. It takes " + plan.steps
+                    + " steps, and clients see the states between them.\nIf it is interrupted, "
+                    + plan.howToContinue());
+        }
+        if (dryRun || changes(plan.preview) == 0) return printFormatted(plan.preview, () -> {}, null);
         if (!yes) confirm();
-        var result = apply(
-                request.setUnchangedSince(preview.getHeader().getRevision()).build(), preview);
+        var result = apply(plan);
         return printFormatted(
                 result,
                 () -> println("Undone at revision " + result.getHeader().getRevision() + ": " + result.getCreated()
@@ -93,51 +179,30 @@ final class UndoCommand extends ClientCommand {
                 null);
     }
 
-    private UndoResponse apply(UndoRequest whole, UndoResponse preview) {
-        var steps = preview.getStepsList();
-        if (steps.isEmpty()) return write(whole);
-        var total = UndoResponse.newBuilder().setSkipped(preview.getSkipped());
-        for (int i = 0; i < steps.size(); i++) {
-            var step = steps.get(i);
-            var position = (i + 1) + " of " + steps.size();
-            var part = whole.toBuilder().setKey(step.getKey());
-            if (!step.getNextKey().isEmpty()) part.setRangeEnd(step.getNextKey());
+    private static UndoResponse apply(Plan plan) {
+        var total = UndoResponse.newBuilder().setSkipped(plan.skipped);
+        var ofAll = " of " + changes(plan.preview) + " keys";
+        for (int i = 0; i < plan.steps; i++) {
+            var position = (i + 1) + " of " + plan.steps;
             try {
-                add(total, write(part.build()));
+                add(total, plan.step.apply(i));
             } catch (RpcException e) {
-                if (steps.size() == 1) throw e;
+                if (e.isUnanswered())
+                    printError("The last write may still take effect. --dry-run shows what remains to undo.");
+                if (plan.steps == 1) throw ClusterHistory.withAdvice(e);
                 printError("Stopped at step " + position + ". The earlier steps have changed " + changes(total.build())
-                        + " of " + changes(preview) + " keys, and remain in effect.");
+                        + ofAll + ", and remain in effect.");
                 printError(
                         e.text().equals(EtcdError.COMPACTED.text())
-                                ? "Only a backup can restore the other keys."
-                                : "Once the cause is removed, " + howToContinue(whole.getToRevision()));
+                                ? "To restore the other keys, repeat the command with --to " + plan.revision
+                                        + " and with --backup."
+                                : "Once the cause is removed, " + plan.howToContinue());
                 throw CommandException.error(e.text().replace(", so nothing was undone", ""));
             }
-            total.setSkipped(total.getSkipped() - step.getSkipped()); // the result replaces the preview's count
-            if (steps.size() > 1)
-                printError("Step " + position + ": " + changes(total.build()) + " of " + changes(preview) + " keys");
+            if (plan.steps > 1 && (i + 1) % Math.ceilDiv(plan.steps, MAX_PROGRESS_LINES) == 0)
+                printError("Step " + position + ": " + changes(total.build()) + ofAll);
         }
         return total.build();
-    }
-
-    private UndoResponse write(UndoRequest request) {
-        try {
-            return undo(request);
-        } catch (RpcException e) {
-            if (e.code() == RpcException.DEADLINE_EXCEEDED || e.code() == RpcException.UNAVAILABLE)
-                printError("The last write may still take effect. --dry-run shows what remains to undo.");
-            throw e;
-        }
-    }
-
-    private UndoResponse undo(UndoRequest request) {
-        var timeout = flags().timeoutOr(DEFAULT_TIMEOUT);
-        return client().call(ExtensionGrpc.getUndoMethod(), request, timeout);
-    }
-
-    private static String howToContinue(long revision) {
-        return "repeat the command with --to " + revision + " to continue, before that revision is compacted.";
     }
 
     private static void add(UndoResponse.Builder total, UndoResponse part) {

@@ -1,35 +1,71 @@
 package io.actd.cli.actdutl;
 
+import com.google.common.io.Closer;
 import io.actd.cli.backup.BackupSeries;
 import io.actd.cli.backup.RestorePoint;
 import io.actd.cli.backup.SavedSnapshot;
 import io.actd.cli.backup.TempDirectory;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.restore.StoreBuilder;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Reads the state that a cluster had at a point of a backup. The point is restored into a temporary store, so a backup can
- * answer any query that a member can.
+ * The state that a cluster had at a point of a backup. The point is restored into a temporary store, so a backup can answer
+ * any query that a member can. A time refers to the clocks of the members, as in a query of the cluster. Not thread-safe.
  */
-public final class BackupState {
-    private BackupState() {}
+public final class BackupState implements Closeable {
+    /** Reads the changes of a replay before they are compacted. */
+    @FunctionalInterface
+    public interface Reader {
+        /** The state has all changes after this revision, with their exact times. Returns false to stop the replay. */
+        boolean readAfter(long revision);
+    }
+
+    private final Closer resources = Closer.create();
+    private final LogReplayer replayer;
 
     /**
-     * Returns the result of a read, which must not refer to the store afterwards.
+     * Restores a point.
      *
      * @throws IOException or {@link io.actd.cli.common.CommandException} if a file is missing or corrupt
      */
-    public static <T> T read(RestorePoint point, Function<State, T> read) throws IOException {
+    public BackupState(RestorePoint point) throws IOException {
         StoreFile.verifyChecksum(point.series().fetch(point.snapshot()));
-        try (var directory = new TempDirectory();
-                var store = load(point.series(), point.snapshot(), directory);
-                var replayer = new LogReplayer(point.series(), point.snapshot(), store)) {
-            replayer.replayTo(point);
-            return replayer.state().read(read);
+        try {
+            var directory = new TempDirectory();
+            resources.register(directory::close);
+            var store = load(point.series(), point.snapshot(), directory);
+            resources.register(store::close);
+            replayer = new LogReplayer(point.series(), point.snapshot(), store);
+            resources.register(replayer::close);
+            replayer.replayWrittenBy(point, afterRevision -> true);
+        } catch (IOException | RuntimeException e) {
+            resources.close();
+            throw e;
         }
+    }
+
+    /** Returns the revision of the state. */
+    public long revision() {
+        return replayer.state().appliedRevision();
+    }
+
+    /** Returns the result of a read, which must not refer to the store afterwards. */
+    public <T> T read(Function<State, T> read) {
+        return replayer.state().read(read);
+    }
+
+    /** Advances to a later point of the same series. The calls of the reader cover each new revision once. */
+    public void advanceTo(RestorePoint point, Reader reader) throws IOException {
+        replayer.replayWrittenBy(point, reader);
+    }
+
+    @Override
+    public void close() throws IOException {
+        resources.close();
     }
 
     /** Returns a new store with the records of a snapshot. The caller closes it. */

@@ -11,12 +11,16 @@ import io.actd.extensions.backup.AppliedLog;
 import io.actd.node.extension.Extensions;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.ProgressReporter.Unit;
+import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.ReadLogResponse;
+import io.actd.raft.Entry;
+import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.restore.StoreBuilder;
 import java.io.IOException;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class LogReplayer implements AutoCloseable {
     private static final long FLUSH_BYTES = 4 << 20;
     private static final int RECORDS_PER_STEP = 10_000;
+    /** A store has the exact times of at least this many of its latest revisions. */
+    private static final long EXACT_REVISIONS = 3000;
 
     private final BufferedBackend backend;
     private final StateMachine state;
@@ -75,30 +81,79 @@ final class LogReplayer implements AutoCloseable {
         try (var progress = new ProgressBar("adding changes", Unit.REVISIONS, revisions)) {
             while (!target.endsAt(state.appliedRevision())) {
                 if (state.appliedIndex() < AppliedLog.lastIndex(page)) {
-                    long before = state.appliedRevision();
-                    state.apply(AppliedLog.entry(page, state.appliedIndex() + 1));
-                    progress.add(state.appliedRevision() - before);
-                    if (state.bufferedBytes() > FLUSH_BYTES) flush();
-                } else if (!readRecord(target)) {
+                    apply(AppliedLog.entry(page, state.appliedIndex() + 1), progress);
+                } else if (!readRecord(target::includes)) {
                     break;
                 }
             }
         }
+        finish(target);
+    }
+
+    /**
+     * Like {@link #replayTo}, but a time refers to when an entry was written, and not to when it was saved. The two differ for
+     * the entries that a backup has fetched after an interruption.
+     */
+    void replayWrittenBy(RestorePoint target, BackupState.Reader reader) throws IOException {
+        long readRevision = state.appliedRevision();
+        try (var progress = new ProgressBar("reading changes", Unit.REVISIONS, target.revision() - readRevision)) {
+            while (!target.endsAt(state.appliedRevision()) && hasEntry(target)) {
+                long revision = state.appliedRevision();
+                var entry = AppliedLog.entry(page, state.appliedIndex() + 1);
+                var command = entry.type() == Entry.Type.NORMAL
+                        ? CommandPayload.decode(entry.payload())
+                        : InternalRaftRequest.getDefaultInstance();
+                if (revision >= target.revision() && !target.includes(command.getUnixMillis())) break;
+                // Compactions must be applied, because they bound the store and can make later commands fail.
+                if (revision > readRevision
+                        && (command.hasCompaction() || revision - readRevision >= EXACT_REVISIONS)) {
+                    if (!reader.readAfter(readRevision)) return;
+                    readRevision = revision;
+                }
+                apply(entry, progress);
+            }
+        }
+        finish(target);
+        if (state.appliedRevision() > readRevision) reader.readAfter(readRevision);
+    }
+
+    /** Reads records until the page has the next entry. Returns false if no further entry can have been written by the target. */
+    private boolean hasEntry(RestorePoint target) throws IOException {
+        while (state.appliedIndex() >= AppliedLog.lastIndex(page)) {
+            if (changes == null) return false;
+            boolean isLater = !target.includes(changes.millis());
+            if (isLater && changes.isUpToDate() && state.appliedRevision() >= target.revision()) return false;
+            if (readRecord(millis -> true)) continue;
+            if (isLater && changes.lastLogPage() != null && page.getAppliedRevision() == 0)
+                throw CommandException.error("the backup was interrupted, and has not caught up with that time");
+            return false;
+        }
+        return true;
+    }
+
+    private void apply(Entry entry, ProgressBar progress) {
+        long before = state.appliedRevision();
+        state.apply(entry);
+        progress.add(state.appliedRevision() - before);
+        if (state.bufferedBytes() > FLUSH_BYTES) flush();
+    }
+
+    private void finish(RestorePoint target) {
         if (state.appliedRevision() < target.revision())
             throw CommandException.error("the backup ends before revision " + target.revision());
         flush();
     }
 
-    /** Returns false if the next record lies beyond the target, or if there is none. */
-    private boolean readRecord(RestorePoint target) throws IOException {
-        if (changes == null || !changes.next() || !target.includes(changes.millis())) return false;
+    /** Returns false if the next record was saved at a time that is not accepted, or if there is none. */
+    private boolean readRecord(LongPredicate accepted) throws IOException {
+        if (changes == null || !changes.next() || !accepted.test(changes.millis())) return false;
         var saved = changes.lastLogPage();
         page = saved != null ? saved : events.toPage(changes.message(), changes.millis());
         SeriesReader.requireNoGap(state.appliedIndex(), page);
         return true;
     }
 
-    /** Writes the buffered records, and then removes those that are compacted. */
+    /** Writes the buffered records, and then removes those that are compacted, so that a long log does not fill the disk. */
     private void flush() {
         run(state.beginFlush());
         var store = state.store();
@@ -106,6 +161,7 @@ final class LogReplayer implements AutoCloseable {
             while (compaction.step(RECORDS_PER_STEP)) {}
             run(backend.beginFlush());
         }
+        if (store.isFragmented(false)) store.defragment(false, nanos -> {});
     }
 
     private static void run(BufferedBackend.@Nullable Flush flush) {

@@ -78,7 +78,7 @@ public final class OfflineBackupCommands extends CommandGroup {
 
         @Override
         void run(Backup backup) throws IOException {
-            var target = RestorePoint.of(backup, at == null ? null : PointInTime.parse("--at", at), series);
+            var target = RestorePoint.of(backup, PointInTime.parseIfSet("--at", at), series);
             printError(member.restore(
                     backup.toString(),
                     target.series().fetch(target.snapshot()),

@@ -25,6 +25,9 @@ public sealed interface Backup extends Closeable permits BackupDirectory, Backup
         return location.contains("://");
     }
 
+    /** Returns the ID of the cluster whose backup this is, in hexadecimal; empty if it is not known. */
+    String cluster() throws IOException;
+
     /** Returns all series, oldest first. */
     List<BackupSeries> series() throws IOException;
 

@@ -1,6 +1,7 @@
 package io.actd.cli.backup;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -33,6 +34,14 @@ public final class BackupBucket implements Backup {
     /** Returns the name of the object for a file of a series. */
     static String name(Path file) {
         return file.getName(file.getNameCount() - 2) + "/" + file.getFileName();
+    }
+
+    /** A backup that was copied from a directory has no writer. */
+    @Override
+    public String cluster() throws IOException {
+        var all = series();
+        var writer = new String(store.read(Spool.WRITER), StandardCharsets.UTF_8);
+        return writer.isEmpty() ? BackupSeries.cluster(all) : writer.split(" ", 2)[0];
     }
 
     @Override

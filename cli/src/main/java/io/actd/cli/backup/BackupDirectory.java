@@ -45,6 +45,11 @@ public record BackupDirectory(Path path) implements Backup {
         return Files.exists(file) && Files.size(file) == Long.BYTES ? Longs.fromByteArray(Files.readAllBytes(file)) : 0;
     }
 
+    @Override
+    public String cluster() throws IOException {
+        return clusterId() == 0 ? BackupSeries.cluster(series()) : Long.toHexString(clusterId());
+    }
+
     /** Saves the ID that {@link #clusterId} returns. */
     public void saveClusterId(long id) throws IOException {
         sync(Files.write(path.resolve("cluster"), Longs.toByteArray(id)));

@@ -69,6 +69,13 @@ public record BackupSeries(
                 snapshots.isEmpty() ? Long.MAX_VALUE : snapshots.getLast().revision());
     }
 
+    /** Returns the cluster ID of the last change file, as {@link Backup#cluster} does. */
+    static String cluster(List<BackupSeries> all) throws IOException {
+        try (var last = all.isEmpty() ? null : all.getLast().readLast()) {
+            return last == null || last.clusterId() == 0 ? "" : Long.toHexString(last.clusterId());
+        }
+    }
+
     /** Returns the highest revision that the change files are known to include; 0 if there are none. */
     public long lastRevision() throws IOException {
         try (var reader = readLast()) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,26 @@ public record RestorePoint(
     /** Whether a record that was saved at this Unix time is replayed. */
     public boolean includes(long millis) {
         return time == null || !Instant.ofEpochMilli(millis).isAfter(time);
+    }
+
+    /** Returns the point of the snapshot alone. */
+    public RestorePoint snapshotPoint() {
+        return new RestorePoint(series, snapshot, snapshot.revision(), null);
+    }
+
+    /** Returns the same revision as a replay from the last snapshot before it, which must exist. */
+    public RestorePoint fromEarlierSnapshot() {
+        return new RestorePoint(
+                series, Objects.requireNonNull(series.snapshotAtOrBefore(revision - 1)), revision, null);
+    }
+
+    /** Returns the oldest point from which the series has every change up to this one. */
+    public RestorePoint startOfChanges() {
+        long first = series.snapshots().stream()
+                .filter(series::hasChangesSince)
+                .mapToLong(SavedSnapshot::revision)
+                .reduce(snapshot.revision(), Math::min);
+        return new RestorePoint(series, Objects.requireNonNull(series.snapshotAtOrBefore(first)), first, null);
     }
 
     /**
@@ -88,7 +109,7 @@ public record RestorePoint(
         if (found.size() < 2) return found.isEmpty() ? null : found.getFirst();
         var text = new StringBuilder(
                 "revision " + revision + " is ambiguous: the cluster was restored, and the backup has " + found.size()
-                        + " histories with that revision. Pass a time to --at, or choose a history:");
+                        + " histories with that revision. Pass a time, or choose a history:");
         for (var point : found) {
             text.append("\n  --series " + point.series.name() + "    began at "
                     + PointInTime.text(point.series.startTime()));
@@ -119,6 +140,12 @@ public record RestorePoint(
                 .orElseThrow(() -> CommandException.error(backup + " begins after " + PointInTime.text(time)));
     }
 
+    private static boolean beginsAfter(BackupSeries series, ChangeFile file, Instant time) throws IOException {
+        try (var reader = new SeriesReader(series.backup(), file)) {
+            return reader.next() && reader.millis() > time.toEpochMilli();
+        }
+    }
+
     /** Returns the highest revision that the series is known to have had at that time. */
     private static long revisionAt(BackupSeries series, Instant time) throws IOException {
         var files = series.changes().stream()
@@ -128,6 +155,9 @@ public record RestorePoint(
             throw CommandException.error("the backup has only snapshots of the time around " + PointInTime.text(time)
                     + ": pass the revision of one, which \"backup list " + series.backup() + "\" shows");
         }
+        // The name of a file has whole seconds, so the file may have been created just after that time.
+        while (files.size() > 1 && beginsAfter(series, files.getLast(), time))
+            files = files.subList(0, files.size() - 1);
         long revision = files.getLast().firstRevision() - 1;
         long lastMillis = 0;
         try (var reader = new SeriesReader(series.backup(), files.getLast())) {

@@ -17,6 +17,7 @@ public final class SeriesReader implements AutoCloseable {
     private @Nullable ChangeRecord record;
     private @Nullable ReadLogResponse lastLogPage;
     private ReadLogResponse.@Nullable Entry lastEntry;
+    private long recordsOfFile;
     private long highestIndex;
     private long revision;
     private long clusterId;
@@ -45,6 +46,7 @@ public final class SeriesReader implements AutoCloseable {
             var next = file == null ? null : file.next();
             if (next != null) {
                 record = next;
+                recordsOfFile++;
                 if (next.message() instanceof ReadLogResponse page) onPage(page);
                 if (next.message() instanceof WatchResponse events) onEvents(events);
                 return true;
@@ -57,6 +59,7 @@ public final class SeriesReader implements AutoCloseable {
                         + (following.firstRevision() - 1) + " are missing: a file before " + following.path()
                         + " is lost");
             }
+            recordsOfFile = 0;
             file = new ChangeReader(following.at(backup.fetch(following.path())));
         }
     }
@@ -87,6 +90,14 @@ public final class SeriesReader implements AutoCloseable {
     /** Returns the last page of the log that was read, or null. */
     public @Nullable ReadLogResponse lastLogPage() {
         return lastLogPage;
+    }
+
+    /**
+     * Whether the last record shows that the backup had every entry when it was saved. An empty page does, unless it only says
+     * where a file begins.
+     */
+    public boolean isUpToDate() {
+        return recordsOfFile > 1 && message() instanceof ReadLogResponse page && page.getEntriesCount() == 0;
     }
 
     /** Returns the last log entry that was read, or null. */

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  * <p>One thread may upload change files while another uploads snapshots and deletes.
  */
 public final class Spool implements Closeable {
-    private static final String WRITER = "writer";
+    static final String WRITER = "writer";
     private static final String PROBE = "probe";
     private static final int PROBE_BYTES = 200_000;
 
@@ -76,7 +76,7 @@ public final class Spool implements Closeable {
     public synchronized void takeOver(long clusterId) throws IOException {
         Files.setPosixFilePermissions(directory.path(), PosixFilePermissions.fromString("rwx------"));
         var cluster = Long.toHexString(clusterId);
-        var previous = previousCluster();
+        var previous = bucket.cluster();
         if (!previous.isEmpty() && !previous.equals(cluster)) {
             throw CommandException.error(store + " is the backup of cluster " + previous + ", and this is " + cluster
                     + ": use another prefix");
@@ -94,16 +94,6 @@ public final class Spool implements Closeable {
         Files.move(part, writerFile, StandardCopyOption.ATOMIC_MOVE);
         BackupDirectory.sync(directory.path());
         connected = true;
-    }
-
-    /** Returns the cluster ID in hexadecimal, or an empty string. A backup that was copied from a directory has no writer. */
-    private String previousCluster() throws IOException {
-        var all = bucket.series();
-        var writer = new String(store.read(WRITER), StandardCharsets.UTF_8);
-        if (!writer.isEmpty() || all.isEmpty()) return writer.split(" ", 2)[0];
-        try (var last = all.getLast().readLast()) {
-            return last == null || last.clusterId() == 0 ? "" : Long.toHexString(last.clusterId());
-        }
     }
 
     private void copyEnd(BackupSeries series) throws IOException {

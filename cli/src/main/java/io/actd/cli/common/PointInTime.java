@@ -12,6 +12,7 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The value of {@code --at} and similar flags: a revision or a time. */
 public sealed interface PointInTime {
@@ -60,6 +61,11 @@ public sealed interface PointInTime {
     /** Parses a revision or a time, relative to the current time in the system's zone. */
     static PointInTime parse(String flag, String text) {
         return parse(flag, text, ZonedDateTime.now(ZoneId.systemDefault()));
+    }
+
+    /** Like {@link #parse(String, String)}, but returns null for a flag that is not set. */
+    static @Nullable PointInTime parseIfSet(String flag, @Nullable String text) {
+        return text == null ? null : parse(flag, text);
     }
 
     /** Like {@link #text}, with milliseconds. */

@@ -2,6 +2,7 @@ package io.actd.cli.actdctl;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -27,14 +28,18 @@ record ActdctlRunner(String endpoint) {
     }
 
     /** Runs a command with {@code input} on standard input. */
-    synchronized Result runWith(String input, String... args) {
+    Result runWith(String input, String... args) {
+        return runWith(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), args);
+    }
+
+    synchronized Result runWith(InputStream input, String... args) {
         var in = System.in;
         var err = System.err;
         var errors = new ByteArrayOutputStream();
         var tool = new Actdctl();
         var out = new ByteArrayOutputStream();
         tool.out = out;
-        System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
+        System.setIn(input);
         System.setErr(new PrintStream(errors, true, StandardCharsets.UTF_8));
         try {
             int code = tool.execute(environment(args), args);

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +40,12 @@ public final class ContinuousBackup implements AutoCloseable {
      * @param rootPassword used while authentication is enabled
      */
     public ContinuousBackup(String endpoint, String rootPassword, Path path) throws Exception {
+        this(endpoint, rootPassword, path, Duration.ZERO);
+    }
+
+    /** Starts or continues a backup, and waits until it has a snapshot. */
+    ContinuousBackup(String endpoint, String rootPassword, Path path, Duration snapshotEvery) throws Exception {
+        boolean isNew = !Files.exists(path.resolve("cluster"));
         settings = new RpcClient.Settings(
                 List.of(URI.create(endpoint)),
                 new TlsOptions(null, null, null, false),
@@ -48,13 +55,17 @@ public final class ContinuousBackup implements AutoCloseable {
                 rootPassword,
                 "");
         directory = new BackupDirectory(path);
-        recorder = new BackupRecorder(settings, new BackupDestination.Local(path, null), Duration.ZERO, log::add);
+        recorder = new BackupRecorder(settings, new BackupDestination.Local(path, null), snapshotEvery, log::add);
         running = new FutureTask<>(() -> {
             recorder.run();
             return null;
         });
         Thread.ofPlatform().daemon().start(running);
-        await(() -> log.stream().anyMatch(line -> line.startsWith("saved a snapshot")));
+        if (isNew) await(() -> log.stream().anyMatch(line -> line.startsWith("saved a snapshot")));
+    }
+
+    void awaitSnapshot(long revision) throws Exception {
+        await(() -> series().snapshots().getLast().revision() >= revision);
     }
 
     /** Waits until the backup has everything that the cluster has acknowledged. */

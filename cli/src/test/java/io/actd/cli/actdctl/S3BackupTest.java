@@ -107,6 +107,11 @@ class S3BackupTest {
         assertEquals(1, series().getFirst().snapshots().size());
         assertEquals(
                 "k3\nv\n", tool.run("get", "k3", "--backup", URL, "--at", "3").out());
+        assertEquals(
+                tool.run("changes", "--from", "2").out(),
+                tool.run("changes", "--from", "2", "--backup", URL).out());
+        var preview = tool.run("undo", "k", "--to", "3", "--dry-run", "--backup", URL);
+        assertTrue(preview.out().endsWith("0 to update, 1 to delete\n"), preview::toString);
         S3Server.configure(s3.url(), S3Server.USER);
         assertRunFails(tool, "s3://missing/prod", "the bucket does not exist");
         S3Server.configure(s3.url(), "unknown");

@@ -108,6 +108,16 @@ class TimeTravelCommandsTest {
     }
 
     @Test
+    void undoWithAFilter_leavesTheOtherKeys() {
+        var time = damage("f/");
+
+        tool.run("undo", "f/", "--to", time, "--exclude", "f/c", "--yes");
+
+        assertEquals(
+                "f/a\n1\nf/b\n1\nf/c\n3\n", tool.run("get", "f/", "--prefix").out());
+    }
+
+    @Test
     void changesByRevision_printOneLineForADeletedPrefix() {
         damage("r/");
         tool.run("del", "r/", "--prefix");

@@ -68,6 +68,11 @@ public record Changes(ChangesRequest request) implements Query {
 
     @Override
     public Result read(State state, Permissions caller) {
+        return new Result(page(state), null, null);
+    }
+
+    /** Returns the response for a valid request, without checking permissions. Blocking I/O. */
+    public ChangesResponse page(State state) {
         long compacted = Math.max(0, state.store().compactedRevision());
         long revision = state.store().revision();
         var after = Position.endOf(request.getAfterRevision() == 0 ? compacted : request.getAfterRevision());
@@ -108,7 +113,7 @@ public record Changes(ChangesRequest request) implements Query {
             var token = ByteBuffer.allocate(TOKEN_BYTES).putLong(last.main()).putInt(last.sub());
             response.setNextPageToken(ByteString.copyFrom(token.array()));
         }
-        return Result.of(response);
+        return response.build();
     }
 
     /** Returns whether a request omits some changes of its range. */

@@ -59,6 +59,9 @@ public record RevisionAt(RevisionAtRequest request) implements Query {
                         + ", at revision " + span.revision())
                 .findFirst();
         boolean gone = ended > 0 || RevisionTimes.of(state).millisOf(compacted) > 0;
-        throw new RequestException(gone ? EtcdError.TIME_COMPACTED : EtcdError.TIME_UNKNOWN, oldest.orElse(""));
+        if (!gone) throw new RequestException(EtcdError.TIME_UNKNOWN, oldest.orElse(""));
+        throw new RequestException(
+                EtcdError.TIME_COMPACTED,
+                oldest.map(text -> text + "; ").orElse("") + "actdctl can read older times from a continuous backup");
     }
 }

@@ -9,7 +9,6 @@ import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
 import io.actd.protocol.mvcc.Event;
-import io.actd.protocol.mvcc.KeyValue;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.lease.LeaseView;
 import io.actd.statemachine.operation.State;
@@ -74,31 +73,11 @@ final class UndoPlan {
      * key-value and {@code prev_kv} the current one. Blocking I/O.
      */
     UndoResponse.Builder forEach(Consumer<Event> action) {
-        var counts = UndoResponse.newBuilder();
-        history.differences(request.getToRevision(), revision, difference -> {
-            var old = difference.earlier();
-            var current = difference.later();
-            var event = Event.newBuilder();
-            if (current != null) event.setPrevKv(current);
-            if (old == null) {
-                counts.setDeleted(counts.getDeleted() + 1);
-                event.setType(Event.EventType.DELETE)
-                        .setKv(KeyValue.newBuilder().setKey(event.getPrevKv().getKey()));
-            } else if (current != null
-                    && old.getValue().equals(current.getValue())
-                    && old.getLease() == current.getLease()) {
-                return;
-            } else if (old.getLease() != 0 && leases.find(old.getLease()) == null) {
-                // Without its lease the key would never expire: a restored lock would be held forever.
-                counts.setSkipped(counts.getSkipped() + 1);
-                return;
-            } else {
-                if (current == null) counts.setCreated(counts.getCreated() + 1);
-                else counts.setUpdated(counts.getUpdated() + 1);
-                event.setKv(old);
-            }
-            action.accept(event.build());
-        });
-        return counts;
+        var changes = new UndoChanges(id -> leases.find(id) != null, action);
+        history.differences(
+                request.getToRevision(),
+                revision,
+                difference -> changes.compare(difference.earlier(), difference.later()));
+        return changes.counts();
     }
 }

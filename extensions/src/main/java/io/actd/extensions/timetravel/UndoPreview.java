@@ -6,7 +6,6 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
-import io.actd.protocol.mvcc.Event;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
@@ -15,7 +14,6 @@ import io.actd.statemachine.operation.Query;
 import io.actd.statemachine.operation.State;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 
 /**
  * Reports what an {@link Undo} would change now, or the error with which its revisions or its size would make it fail. On request, it
@@ -51,7 +49,7 @@ record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, De
     @Override
     public Result read(State state, Permissions caller) {
         long revision = state.store().revision();
-        var events = new FirstEvents(Changes.limit(request.getLimit()));
+        var events = new FirstEvents(request.getLimit());
         UndoResponse.Builder response;
         try {
             response = preview(new UndoPlan(request, state, revision), events);
@@ -61,7 +59,7 @@ record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, De
         }
         // A compaction may have removed records while they were read.
         EtcdError.COMPACTED.throwIf(request.getToRevision() < state.store().compactedRevision());
-        return Result.of(response.setHeader(state.header(revision)).addAllEvents(events.list));
+        return Result.of(response.setHeader(state.header(revision)).addAllEvents(events.list()));
     }
 
     private static UndoResponse.Builder preview(UndoPlan plan, FirstEvents events) {
@@ -109,21 +107,5 @@ record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, De
                 .setDeleted(counts.getDeleted())
                 .setSkipped(counts.getSkipped())
                 .build();
-    }
-
-    /** Keeps as many events as the limit and the size of a page allow, but at least one. */
-    private static final class FirstEvents {
-        final List<Event> list = new ArrayList<>();
-        private final int limit;
-        private long bytes;
-
-        FirstEvents(int limit) {
-            this.limit = limit;
-        }
-
-        void add(Event event) {
-            bytes += event.getSerializedSize();
-            if (list.isEmpty() || (bytes <= RangeHistory.PAGE_BYTES && list.size() < limit)) list.add(event);
-        }
     }
 }

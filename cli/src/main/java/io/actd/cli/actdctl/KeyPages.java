@@ -1,0 +1,52 @@
+package io.actd.cli.actdctl;
+
+import com.google.common.collect.AbstractIterator;
+import io.actd.cli.actdctl.ClientCommand.Range;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.mvcc.KeyValue;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Iterates over the keys of several ranges at one revision, and holds one page of them in memory. */
+final class KeyPages extends AbstractIterator<KeyValue> {
+    /** A request can limit only the number of keys, so that limit follows the size of the previous page. */
+    private static final long TARGET_BYTES = 4 << 20;
+
+    private static final long MAX_KEYS = 1000;
+
+    private final Function<RangeRequest, RangeResponse> store;
+    private final Deque<Range> unread;
+    private final long revision;
+    private Iterator<KeyValue> page = Collections.emptyIterator();
+    private long limit = 16;
+
+    KeyPages(Function<RangeRequest, RangeResponse> store, List<Range> ranges, long revision) {
+        this.store = store;
+        this.unread = new ArrayDeque<>(ranges);
+        this.revision = revision;
+    }
+
+    @Override
+    protected @Nullable KeyValue computeNext() {
+        while (!page.hasNext()) {
+            if (unread.isEmpty()) return endOfData();
+            var range = unread.removeFirst();
+            var response = store.apply(
+                    range.get().setRevision(revision).setLimit(limit).build());
+            page = response.getKvsList().iterator();
+            if (!response.getMore()) continue;
+            var rest = KeyRange.of(range.key(), range.end())
+                    .after(response.getKvsList().getLast().getKey());
+            unread.addFirst(new Range(rest.key(), rest.end()));
+            limit = Math.clamp(limit * TARGET_BYTES / response.getSerializedSize(), 1, Math.min(2 * limit, MAX_KEYS));
+        }
+        return page.next();
+    }
+}

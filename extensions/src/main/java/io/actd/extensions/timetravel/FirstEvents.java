@@ -1,0 +1,28 @@
+package io.actd.extensions.timetravel;
+
+import io.actd.protocol.mvcc.Event;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Keeps as many events of a preview as the limit and the size of a page allow, but at least one. */
+public final class FirstEvents {
+    private final List<Event> list = new ArrayList<>();
+    private final int limit;
+    private long bytes;
+
+    /** @param limit as in {@code UndoRequest} */
+    public FirstEvents(long limit) {
+        this.limit = Changes.limit(limit);
+    }
+
+    /** Keeps the event if there is room for it. */
+    public void add(Event event) {
+        bytes += event.getSerializedSize();
+        if (list.isEmpty() || (bytes <= RangeHistory.PAGE_BYTES && list.size() < limit)) list.add(event);
+    }
+
+    /** Returns the events that were kept. */
+    public List<Event> list() {
+        return list;
+    }
+}
