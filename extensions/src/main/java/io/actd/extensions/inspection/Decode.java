@@ -12,7 +12,10 @@ import io.actd.statemachine.operation.Query;
 import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 
-/** Turns the Kubernetes objects in the request into YAML. It reads nothing from the store, so any user may call it. */
+/**
+ * Decodes the Kubernetes objects and the values of Pekko Persistence in the request. It reads nothing from the store, so any user may
+ * call it.
+ */
 public record Decode(DecodeRequest request) implements Query.WithWorkingMemory {
     private static final int MAX_VALUES = 100;
     private static final int MAX_KEY_BYTES = 64;
@@ -47,11 +50,13 @@ public record Decode(DecodeRequest request) implements Query.WithWorkingMemory {
     @Override
     public Result read(State state, Permissions caller, MemoryBudgets.Reservation memory) {
         var response = DecodeResponse.newBuilder().setHeader(state.header());
-        var decoder = new KubernetesDecoder(request.getOptions(), memory);
+        var kubernetes = new KubernetesDecoder(request.getOptions(), memory);
+        var pekko = new PekkoDecoder(request.getOptions().getFromSequenceNr(), memory);
         for (var kv : request.getKvsList()) {
-            if (decoder.workBytes() >= MAX_WORK_BYTES) break;
-            response.addValues(
-                    decoder.decode(kv.getValue(), kv.getModRevision()).orElse(DecodedValue.getDefaultInstance()));
+            if (kubernetes.workBytes() + pekko.workBytes() >= MAX_WORK_BYTES) break;
+            response.addValues(pekko.decode(kv.getKey(), kv.getValue())
+                    .or(() -> kubernetes.decode(kv.getValue(), kv.getModRevision()))
+                    .orElse(DecodedValue.getDefaultInstance()));
         }
         return Result.of(response);
     }

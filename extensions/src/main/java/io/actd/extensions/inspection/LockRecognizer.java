@@ -1,17 +1,17 @@
 package io.actd.extensions.inspection;
 
 import com.google.protobuf.ByteString;
+import io.actd.extensions.inspection.kubernetes.KubernetesDecoder;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.extension.HeldLock;
 import io.actd.protocol.mvcc.KeyValue;
-import io.actd.protocol.naming.Address;
 import io.actd.statemachine.operation.Permissions;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Tells from the keys and values that clients write which of them hold a lock. The store itself has no record of locks. */
+/** Tells from the keys and values that clients write which of them hold a lock, or may hold one. The store itself has no record of locks. */
 final class LockRecognizer {
     private static final int MAX_VALUE_BYTES = 256;
 
@@ -28,11 +28,6 @@ final class LockRecognizer {
     /** What {@code ActdLease} writes to {@code PREFIXlease/NAME}: the owner, and a line with a UUID. */
     private static final Pattern PEKKO_VALUE =
             Pattern.compile("([^\\n]*)\\n[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}");
-
-    private static final Pattern ADDRESS_FIELD = Pattern.compile("(?i)\"(?:addr|address|host|endpoints?)\"\\s*:");
-    private static final Pattern URL = Pattern.compile("[a-z][a-z0-9+]*://\\S+");
-    private static final Pattern ELECTION_NAME =
-            Pattern.compile("(?i)leader|master|primary|owner|(?<!s)elect|(?<![bc])lock");
 
     private final MvccStore store;
     private final Permissions caller;
@@ -80,7 +75,9 @@ final class LockRecognizer {
         var queue = KeyRange.ofPrefix(prefix);
         if (!mayRead(queue) || !key.equals(store.firstCreatedKey(queue))) return null;
         var holder = read(key);
-        if (holder == null || isRegistration(prefix, holder)) return null;
+        if (holder == null) return null;
+        var kind = kindOf(prefix, holder);
+        if (kind == null) return null;
         // actd-client's read-write lock has two queues, of which only the one with the older key holds it.
         var opposite = prefix.endsWith(READ)
                 ? sibling(prefix, READ, WRITE)
@@ -89,7 +86,7 @@ final class LockRecognizer {
                 && (!mayRead(opposite) || store.lastCreatedKey(opposite, holder.getCreateRevision()) != null))
             return null;
         return HeldLock.newBuilder()
-                .setKind(holder.getValue().isEmpty() ? HeldLock.Kind.LOCK : HeldLock.Kind.ELECTION)
+                .setKind(kind)
                 .setName(prefix.substring(0, prefix.size() - 1))
                 .setKey(key)
                 .setValue(cut(holder.getValue()))
@@ -97,18 +94,16 @@ final class LockRecognizer {
                 .build();
     }
 
-    /** A leader may publish its address just as an instance does. Then only the name of the queue tells them apart. */
-    private boolean isRegistration(ByteString prefix, KeyValue oldest) {
+    /**
+     * Returns null if the key is known to be something else. Only the recipes of actd-client append a counter to the lease ID. The
+     * locks and elections of etcd's clients have exactly the keys of a registry whose entries are named after their leases.
+     */
+    private HeldLock.@Nullable Kind kindOf(ByteString prefix, KeyValue oldest) {
+        var value = oldest.getValue();
         boolean hasCounter = start(oldest.getKey().substring(prefix.size())).lastIndexOf('-') > 0;
-        if (hasCounter || oldest.getValue().isEmpty()) return false;
-        var value = start(oldest.getValue()).strip();
-        boolean inRegistry = prefix.startsWith(servicePrefix);
-        boolean isRecord = value.startsWith("{") && ADDRESS_FIELD.matcher(value).find();
-        if (ELECTION_NAME.matcher(start(prefix)).find()) return inRegistry && isRecord;
-        return inRegistry
-                || isRecord
-                || Address.isHostAndPort(value)
-                || URL.matcher(value).matches();
+        if (hasCounter) return value.isEmpty() ? HeldLock.Kind.LOCK : HeldLock.Kind.ELECTION;
+        boolean isInstance = prefix.startsWith(servicePrefix) && start(value).startsWith("{");
+        return isInstance || KubernetesDecoder.mayBeObject(value) ? null : HeldLock.Kind.UNKNOWN;
     }
 
     private boolean mayRead(KeyRange range) {

@@ -15,9 +15,9 @@ import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.LeaseListResponse;
 import io.actd.statemachine.StateMachineFixture;
 import io.actd.statemachine.testkit.Operations;
+import io.actd.testkit.StoredObjects;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -174,27 +174,42 @@ class LeasePageTest {
         assertEquals(bytes("shop@host:7355"), lock.getValue());
     }
 
+    private List<HeldLock.Kind> kinds(String filter) {
+        return pages(filter(filter)).getFirst().stream()
+                .flatMap(lease -> lease.getLocksList().stream())
+                .map(HeldLock::getKind)
+                .toList();
+    }
+
     @Test
-    void registrationsNamedAfterTheirLease_areNotElections() {
+    void keysNamedAfterTheirLease_areNotCalledALockOrAnElection() {
+        for (int id = 1; id <= 120; id++) {
+            lease(id);
+            for (var name : List.of("/nodes/", "/leader/"))
+                machine.put(put(name + Long.toHexString(id), "node-" + id).setLease(id));
+            machine.put(put("/alive/" + Long.toHexString(id), "").setLease(id));
+        }
+        for (var name : List.of("/nodes/", "/leader/", "/alive/"))
+            assertEquals(List.of(HeldLock.Kind.UNKNOWN), kinds(name), name);
+    }
+
+    @Test
+    void keysOfTheJavaRecipes_areALockOrAnElection() {
         lease(1);
-        var instance = "{\"Addr\":\"10.0.0.1:80\"}";
-        Map.of(
-                        "/services/web/1",
-                        "anything",
-                        "/services/redis-master/1",
-                        instance,
-                        "grpc/1",
-                        instance,
-                        "/skydns/web/1",
-                        "{\"host\":\"10.0.0.1\"}",
-                        "blocks/1",
-                        "10.0.0.1:80",
-                        "url/1",
-                        "http://web")
-                .forEach((key, value) -> machine.put(put(key, value).setLease(1)));
+        machine.put(put("mutex/1-1", "").setLease(1));
+        machine.put(put("/services/selector/1-2", "{\"Addr\":\"10.0.0.1:80\"}").setLease(1));
+        assertEquals(List.of(HeldLock.Kind.LOCK), kinds("mutex"));
+        assertEquals(List.of(HeldLock.Kind.ELECTION), kinds("selector"));
+    }
+
+    @Test
+    void serviceInstancesAndKubernetesObjects_areNotListed() {
+        lease(1);
+        machine.put(
+                put("/services/redis-master/1", "{\"Addr\":\"10.0.0.1:80\"}").setLease(1));
+        machine.put(put("/registry/events/1", "")
+                .setValue(StoredObjects.deployment(1, "web"))
+                .setLease(1));
         assertEquals(List.of(), locks());
-        Map.of("db/leader/1", "10.0.0.1:80", "java/1-1", instance, "/services/migration/1", "", "cron/1", "node-a")
-                .forEach((key, value) -> machine.put(put(key, value).setLease(1)));
-        assertEquals(4, locks().size());
     }
 }
