@@ -7,6 +7,7 @@ globalThis.sessionStorage = { getItem: () => null };
 globalThis.crypto ??= (await import('node:crypto')).webcrypto;
 const { asText, intersect, parseHex, parseKey, prefixOf, prefixRange, showKey, toHex, utf8 } = await import('./bytes.js');
 const { detectLanguage, layoutOf } = await import('./code.js');
+const { busiestPrefixes } = await import('./history.js');
 const { mayBeSecret } = await import('./kubernetes.js');
 const { instance } = await import('./services.js');
 const { indent } = await import('./values.js');
@@ -50,6 +51,12 @@ test('JSON on one line is edited indented only if it can be stored in its own st
 test('broken JSON counts as JSON, but other text with brackets does not', () => {
   const languages = { '{"a":1,}': 'JSON', '[1, 2': 'JSON', '[section]': 'Text', '{{ template }}': 'Text', '# limits\nreplicas: 3\n': 'YAML' };
   for (const [text, language] of Object.entries(languages)) assert.equal(detectLanguage('key', text), language, text);
+});
+
+test('the busiest prefixes are the longest that cover their changes', () => {
+  const keys = [...Array(5).fill('/r/leases/nodes/a'), ...Array(3).fill('/r/leases/nodes/b'), '/r/pods/c'];
+  assert.deepEqual(busiestPrefixes(keys, ''), [['/r/', 9], ['/r/leases/nodes/', 8], ['/r/leases/nodes/a', 5]]);
+  assert.deepEqual(busiestPrefixes(keys, '/r/leases/nodes/'), [['/r/leases/nodes/a', 5], ['/r/leases/nodes/b', 3]]);
 });
 
 test('a Kubernetes Secret is recognized before it is decoded', () => {

@@ -108,6 +108,21 @@ class ConsoleAdministrationIT extends ConsoleTestBase {
     }
 
     @Test
+    void pekko_showsOnlyTheApplicationsThatTheUserMayRead() throws IOException {
+        putPekkoApplication("team/");
+        putPekkoApplication("other/");
+
+        open("alice", "pekko");
+        browser.sees("#entities tr", "Cart|42 34");
+        assertEquals(List.of("team/apps/shop-"), browser.texts("#applications a"));
+        browser.click("#entities a", "Cart|42");
+        browser.sees("#entity-events", "checked out");
+        browser.open(console + "#/pekko?prefix=other/apps/shop-&id=Cart|42");
+        browser.sees("main", "do not allow you to read this entity's durable state, snapshots, and events");
+        browser.seesNo(".stored");
+    }
+
+    @Test
     void access_managesUsersRolesAndAuthentication() {
         open("root", "access");
         browser.sees("#users", "alice alice Read team/*", "root root Read and write all keys");

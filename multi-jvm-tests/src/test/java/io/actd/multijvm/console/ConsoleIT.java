@@ -15,11 +15,13 @@ import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.testkit.InstanceValues;
 import io.actd.testkit.MemberFlags;
 import java.io.FileFilter;
+import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -236,6 +238,101 @@ class ConsoleIT extends ConsoleTestBase {
     }
 
     @Test
+    void history_leavesOutBusyPrefixesAndPuts() {
+        put("noise/config/mode", "safe");
+        put("noise/config/limit", "50");
+        call("kv/deleterange", "{'key':'%s'}", "noise/config/mode");
+        for (int i = 0; i < 40; i++) put("noise/heartbeats/" + LONG_NAME + i % 10, "beat " + i);
+
+        open("history?prefix=noise/");
+        browser.sees("#busiest-prefixes a", "noise/heartbeats/* 30 of 30");
+        checkLayout("history-busy");
+        browser.click("#busiest-prefixes a", "noise/heartbeats/*");
+        browser.sees(".timeline li:nth-child(2)", "Created noise/config/limit");
+        browser.click("label", "only deletes");
+        browser.sees(".timeline li:only-child", "Deleted noise/config/mode");
+        assertEquals(
+                "#/history?prefix=noise/&deletes=1&exclude=noise/heartbeats/", browser.script("return location.hash"));
+        checkLayout("history-filtered");
+        browser.click(".timeline button", "Undo all since");
+        browser.sees("dialog", "filters of the history do not apply", "1 to create, 0 to update, 10 to delete");
+        confirm("Cancel");
+
+        browser.type("[name=omit]", "noise/config/" + Keys.ENTER);
+        browser.sees(".empty", "passes the filters");
+        browser.click("#excluded a", "noise/config/*");
+        browser.sees(".timeline li:only-child", "Deleted noise/config/mode");
+
+        var revision = call("kv/range", "{'key':'AA=='}").at("/header/revision").asText();
+        call("kv/compaction", "{'revision':" + revision + "}");
+        open("history?prefix=noise/config/");
+        browser.sees("#compacted", "is compacted", "--backup");
+        checkLayout("history-compacted");
+    }
+
+    @Test
+    void diff_showsEveryChangedLine() {
+        for (var version : List.of("old", "new")) {
+            var many = IntStream.range(0, 60).mapToObj(i -> "setting" + i + ": " + version + "\n");
+            var same = "unchanged\n".repeat(10_000);
+            var longLine = "x".repeat(70_000);
+            put("diff/a", many.collect(Collectors.joining()) + same + longLine + " limit=" + version + " " + longLine);
+        }
+
+        open("history?key=diff/a");
+        browser.sees(".timeline li:first-child ins", "setting59: new");
+        browser.sees(".timeline li:first-child ins", "…x", " limit=new ", "x…");
+        checkLayout("diff");
+        browser.click(".timeline li:last-child button", "Show more");
+        browser.sees(".timeline li:last-child ins", "setting59: old");
+    }
+
+    @Test
+    void pekko_showsNodesLeasesAndDecodedEntities() throws IOException {
+        putPekkoApplication("/");
+        put("terraform/state/a", "{}");
+        var ids = new TreeMap<String, String>();
+        for (int i = 100; i < 125; i++) ids.put("/apps/shop-journal-id/Order|" + i, "");
+        putAll(ids);
+
+        open("pekko");
+        browser.click("#applications a", "/apps/shop-");
+        assertEquals(List.of(), browser.texts("#applications [href*=terraform]"));
+        browser.sees("#nodes tr", "pekko://shop@127.0.0.1:", " shop ");
+        browser.sees("#pekko-leases tr", "shop-singleton-billing shop@127.0.0.1:7355");
+        browser.sees("#entities tr", "Cart|42 34");
+        checkLayout("pekko");
+        browser.click("#entities button", "Next");
+        browser.sees("#entities tr", "Order|124");
+        browser.type("[type=search]", "BOB" + Keys.ENTER);
+        browser.sees("#entities", "No persistence ID matches");
+        browser.click("#states a", "Customer|bob");
+        browser.sees("#state", "Deleted");
+        open("keys?key=/apps/shop-state/Customer|ann");
+        browser.click("#detail a", "Decode");
+        browser.sees("#state", "Revision 1", "Customer", "JSON", "{\"name\": \"Ann\"}");
+        browseEvents();
+    }
+
+    private static void browseEvents() {
+        open("pekko?prefix=/apps/shop-&id=Cart|42");
+        browser.sees("#snapshot", "After event 30", "Basket", "CBOR", "\"total\": 9223372036854775807");
+        browser.sees("#entity-events", "Events 10 to 34 of 34", "00 01 fe", "checked out", "<img src=x");
+        browser.seesNo("main img");
+        browser.sees(".stored", "30 ", "ItemAdded CBOR", "{\"item\": \"socks\", \"quantity\": 30}");
+        checkLayout("pekko-entity");
+        browser.click(".stored button", "Expand");
+        browser.sees(".stored:has(.value)", "JSON, gzip", "twice. \" }");
+        browser.click("button", "Older");
+        browser.sees("#entity-events", "Events 3 to 9 of 34", "\"quantity\": 3}", "up to 2 are deleted");
+        assertEquals(7, browser.texts("#entity-events .stored").size());
+
+        put("/apps/shop-journal/Cart|42\0event/000000000000001f", "\377");
+        browser.type("[name=to]", "31" + Keys.ENTER);
+        browser.sees("#entity-events", "Events 7 to 31", "The value is malformed", "\"quantity\": 30}");
+    }
+
+    @Test
     void locks_showTheirQueueAndPassToTheWaiterAfterARevocation() {
         // A JavaScript number cannot tell these IDs apart.
         long holder = 0x7000000000000001L;
@@ -244,18 +341,21 @@ class ConsoleIT extends ConsoleTestBase {
             put("billing/job/" + Long.toHexString(lease), "", lease);
         }
         put("billing/lease/singleton", "shop@host:7355\n" + UUID.randomUUID(), holder + 1);
+        put("billing/report/7000000000000002-1", "", holder + 1);
 
         open("leases?search=billing/");
+        browser.sees("#locks tr", "billing/report", "Lock", " 0 Revoke");
         browser.sees("#locks tr", "billing/lease/singleton", "Pekko lease", "shop@host:7355");
-        browser.sees("#locks tr", "billing/job", "lease 7000000000000001", " 1 Revoke");
+        browser.sees("#named tr", "billing/job", "lease 7000000000000001", " 2 Revoke");
         checkLayout("locks");
-        browser.click("#locks a", "billing/job");
-        browser.sees("#queue", "Holder billing/job/7000000000000001", "1 billing/job/7000000000000002");
+        browser.click("#named a", "billing/job");
+        browser.sees("#queue", "Oldest billing/job/7000000000000001", "2 billing/job/7000000000000002");
+        checkLayout("queue");
 
         open("leases");
-        browser.click("#locks tr:has([href$='billing/job/7000000000000001']) button", "Revoke");
+        browser.click("#named tr:has([href$='billing/job/7000000000000001']) button", "Revoke");
         confirm("Revoke lease");
-        browser.sees("#locks tr", "billing/job", "lease 7000000000000002", " 0 Revoke");
+        browser.sees("#named tr", "billing/job", "lease 7000000000000002", " 1 Revoke");
     }
 
     /** The member probes nothing, so the test writes the results of the checks. */

@@ -49,6 +49,8 @@ abstract class ConsoleTestBase {
             const faults = [], page = document.documentElement, width = page.clientWidth;
             if (page.scrollWidth > width) faults.push('the page scrolls sideways');
             const root = document.querySelector('dialog[open]') ?? document.body;
+            for (const diff of root.querySelectorAll('.diff, .card:has(> .diff)'))
+              if (diff.scrollHeight > diff.clientHeight + 1 || diff.scrollWidth > diff.clientWidth + 1) faults.push('a diff is cut off');
             for (const element of root.querySelectorAll('a, button, input, select, td, h2, .mono')) {
               const box = element.getBoundingClientRect(), name = element.outerHTML.slice(0, 200);
               if (!box.width) continue;
@@ -138,6 +140,17 @@ abstract class ConsoleTestBase {
                     .map(entry -> put.formatted(base64(entry.getKey()), base64(entry.getValue())))
                     .collect(Collectors.joining(","));
             call("kv/txn", "{'success':[" + puts + "]}");
+        }
+    }
+
+    /** Writes the keys of a Pekko application under {@code PARENTapps/shop-}. {@code ConsoleFixtureIT} checks them against the real plugins. */
+    static void putPekkoApplication(String parent) throws IOException {
+        var lease = call("lease/grant", "{'TTL':3600}").path("ID").asLong();
+        for (var kv : JSON.readTree(ConsoleTestBase.class.getResourceAsStream("/pekko-application.json"))) {
+            put(
+                    parent + new String(kv.path("key").binaryValue(), ISO_8859_1),
+                    new String(Base64.getDecoder().decode(kv.path("value").asText()), ISO_8859_1),
+                    kv.has("lease") ? lease : 0);
         }
     }
 

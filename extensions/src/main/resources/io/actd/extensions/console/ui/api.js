@@ -104,6 +104,15 @@ export async function read(range, options = {}) {
   return { ...response, kvs: (response.kvs ?? []).map(decodeKv) };
 }
 
+/** Returns { items, next }: the first key-values of some ranges, which may overlap, from a key on. The default is without values. */
+export async function readPage(ranges, from = '\0', size, options = { keys_only: true }) {
+  const remaining = ranges.map(range => intersect(range, { key: from, end: '\0' })).filter(Boolean);
+  const pages = await Promise.all(remaining.map(range => read(range, { ...options, limit: size + 1 })));
+  const byKey = new Map(pages.flatMap(page => page.kvs).map(kv => [kv.key, kv]));
+  const keys = [...byKey.keys()].sort();
+  return { items: keys.slice(0, size).map(key => byKey.get(key)), next: keys[size] };
+}
+
 export async function permissionsOf(role, options) {
   if (role === 'root') return [{ ...prefixRange(''), type: 'READWRITE' }];
   const { perm = [] } = await call('auth/role/get', { role }, options);
@@ -115,6 +124,9 @@ export function readableRanges(prefix) {
   const range = prefixRange(prefix);
   return state.user?.readable?.map(readable => intersect(readable, range)).filter(Boolean) ?? [range];
 }
+
+/** Whether one of the user's permissions covers the whole range. */
+export const mayRead = range => state.user?.readable?.some(readable => within(range, readable)) ?? true;
 
 export const readablePrefixes = () => readableRanges('').map(prefixOf).filter(prefix => prefix !== null);
 
@@ -161,12 +173,13 @@ async function readUser(name, token) {
   return { name, token, roles, readable: readable.some(range => prefixOf(range) === '') ? null : readable };
 }
 
+function within(inner, outer) {
+  const common = intersect(inner, outer);
+  return common?.key === inner.key && common.end === inner.end;
+}
+
 /** Sorts ranges, and drops those that lie within another. */
 function outermost(ranges) {
-  const within = (inner, outer) => {
-    const common = intersect(inner, outer);
-    return common?.key === inner.key && common.end === inner.end;
-  };
   return ranges
     .filter((range, i) => !ranges.some((other, j) => within(range, other) && (j < i || !within(other, range))))
     .sort((a, b) => (a.key < b.key ? -1 : 1));

@@ -9,6 +9,7 @@ import { Keys } from './keys.js';
 import { Leases } from './leases.js';
 import { Maintenance } from './maintenance.js';
 import { Overview, health, memberName } from './overview.js';
+import { Pekko } from './pekko.js';
 import { Services } from './services.js';
 import { Usage } from './usage.js';
 import { FallbackNotice } from './users.js';
@@ -21,6 +22,7 @@ const PAGES = [
   { id: 'history', title: 'History', view: History },
   { id: 'leases', title: 'Locks and leases', view: Leases },
   { id: 'services', title: 'Services', view: Services },
+  { id: 'pekko', title: 'Pekko', view: Pekko },
   { id: 'access', title: 'Access', view: Access },
   { id: 'maintenance', title: 'Maintenance', view: Maintenance },
 ];

@@ -39,6 +39,8 @@ export function parseHex(text) {
   return digits.replace(/../g, hex => String.fromCharCode(parseInt(hex, 16)));
 }
 
+export const folderOf = path => path.slice(0, path.lastIndexOf('/') + 1);
+
 // A range is { key, end }, as in etcd: an empty end means one key, and "\0" means no upper bound.
 
 export const keyRange = key => ({ key, end: '' });

@@ -1,12 +1,12 @@
 // Links, queries and the elements that several pages use. Text reaches the page only as text nodes and attribute values.
-import { html, useEffect, useLayoutEffect, useRef, useState } from './lib/preact.js';
+import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from './lib/preact.js';
 import { isDenied, nextPage, readablePrefixes, state } from './api.js';
 import { parseKey, showKey } from './bytes.js';
 
-/** The link to a page. Parameters are byte strings; undefined ones are left out. */
+/** The link to a page. A parameter is a byte string, or an array of them; undefined ones are left out. */
 export function link(page, parameters = {}) {
   const query = Object.entries(parameters)
-    .filter(([, value]) => value !== undefined)
+    .flatMap(([name, values = []]) => [values].flat().map(value => [name, value]))
     .map(([name, value]) => `${name}=${encodeURIComponent(showKey(value)).replaceAll('%2F', '/').replaceAll('%3A', ':')}`);
   return `#/${page}${query.length ? '?' : ''}${query.join('&')}`;
 }
@@ -15,10 +15,12 @@ export function go(page, parameters) {
   location.hash = link(page, parameters);
 }
 
-/** The inverse of link(). */
+/** The inverse of link(). The parameter `exclude` is an array. */
 export function currentRoute() {
   const [, page, query] = location.hash.match(/^#?\/?([^?]*)\??(.*)$/);
-  return { page, parameters: Object.fromEntries([...new URLSearchParams(query)].map(([name, value]) => [name, parseKey(value)])) };
+  const fields = new URLSearchParams(query);
+  const parameters = Object.fromEntries([...fields].map(([name, value]) => [name, parseKey(value)]));
+  return { page, parameters: { ...parameters, exclude: fields.getAll('exclude').map(parseKey) } };
 }
 
 /** Refresh policies of useQuery(): after each change to the store, or every two seconds. */
@@ -63,10 +65,10 @@ export function Loaded({ query: { data, error, retry }, children }) {
     ${data !== undefined ? children(data) : !error && html`<div class="loading" role="status" aria-label="Loading"><i /><i /><i /></div>`}`;
 }
 
-/** Shows children(items, response) for one page of a paged method at a time, or of load(token), which returns { items, next }. */
+/** Shows children(items, response) for one page of a paged method at a time, or of load(token, signal), which returns { items, next }. */
 export function Paged({ path, request, field, load, refresh, children }) {
   const [tokens, setTokens] = useState([]);
-  const query = useQuery(signal => load?.(tokens.at(-1)) ?? nextPage(path, { ...request, page_token: tokens.at(-1) }, field, signal), [tokens], refresh);
+  const query = useQuery(signal => load?.(tokens.at(-1), signal) ?? nextPage(path, { ...request, page_token: tokens.at(-1) }, field, signal), [tokens], refresh);
   return html`<${Loaded} query=${query}>${page => html`
     ${children(page.items, page)}
     <${Pager} index=${tokens.length} hasNext=${page.next && page.next !== tokens.at(-1)}
@@ -139,6 +141,17 @@ export function DialogButton({ label, children, ...attributes }) {
 
 export const PageHeader = ({ title, children }) => html`<header class="page"><h1>${title}</h1><div class="actions">${children}</div></header>`;
 
+/** Calls onSearch with a byte string, or with undefined if the field is empty. */
+export function SearchField({ value, placeholder, onSearch }) {
+  function submit(event) {
+    event.preventDefault();
+    onSearch(parseKey(event.target.elements.text.value.trim()) || undefined);
+  }
+  // Memoized, because each rendering would reset what the user has typed.
+  const input = useMemo(() => html`<input type="search" name="text" value=${showKey(value)} placeholder="${placeholder}  ( / )" aria-label="Search" />`, [value]);
+  return html`<form class="actions" role="search" onSubmit=${submit}>${input}</form>`;
+}
+
 export const Card = ({ title, children, ...attributes }) =>
   html`<section class="card" ...${attributes}>${title && html`<h2>${title}</h2>`}${children}</section>`;
 
@@ -178,7 +191,7 @@ export function Breadcrumbs({ page, path }) {
 }
 
 /** For a user who may not read all keys, links to the prefixes that the user may read. */
-export const PermittedPrefixes = ({ page }) => state.user?.readable && html`<p class="permitted muted">
+export const PermittedPrefixes = ({ page }) => state.user?.readable && html`<p class="chips permitted muted">
   Your prefixes: ${readablePrefixes().map(prefix => html`<a class="badge mono" href=${link(page, { prefix })}>${showKey(prefix)}</a>`)}
 </p>`;
 
@@ -190,6 +203,7 @@ const ICONS = {
   history: 'M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18M12 7v5l3 2',
   leases: 'M5 11h14v9H5zM8 11V8a4 4 0 0 1 8 0v3',
   services: 'M4 4h16v6H4zM4 14h16v6H4zM8 7h.1M8 17h.1',
+  pekko: 'M12 3a2.5 2.5 0 1 0 0 5 2.5 2.5 0 0 0 0-5M5 16a2.5 2.5 0 1 0 0 5 2.5 2.5 0 0 0 0-5M19 16a2.5 2.5 0 1 0 0 5 2.5 2.5 0 0 0 0-5M10.5 8 6.5 16M13.5 8l4 8M7.5 18.5h9',
   access: 'M12 4a4 4 0 1 0 0 8 4 4 0 0 0 0-8M4 21c0-7 16-7 16 0',
   maintenance: 'M4 7h9M17 7h3M4 17h3M11 17h9M13 5h4v4h-4zM7 15h4v4H7z',
   chevron: 'm9 6 6 6-6 6',

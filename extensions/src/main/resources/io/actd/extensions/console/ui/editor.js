@@ -4,6 +4,7 @@ import { read, write } from './api.js';
 import { asText, keyRange, parseHex, parseKey, showKey, toHex, utf8 } from './bytes.js';
 import { ValueField, useDraft } from './code.js';
 import { Breadcrumbs, Dialog, DialogButton, Empty, ErrorNotice, LIVE, Loaded, go, link, useAction, useQuery } from './components.js';
+import { entityOf } from './entity.js';
 import { count, size } from './format.js';
 import { mayBeSecret, useDecoded } from './kubernetes.js';
 import { LeaseLink } from './leases.js';
@@ -22,11 +23,13 @@ async function compareAndSet(key, modRevision, operation, message) {
 export function KeyView({ name }) {
   const query = useQuery(async () => (await read(keyRange(name))).kvs[0] ?? null, [], LIVE);
   const [editing, setEditing] = useState(false);
+  const entity = query.data && entityOf(query.data);
   const idle = query.data && !editing;
   return html`
     <header>
       <${Breadcrumbs} page="keys" path=${name} />
       <div class="actions">
+        ${entity && html`<a class="button" href=${link('pekko', entity)}>Decode</a>`}
         <a class="button" href=${link('history', { key: name })}>History</a>
         <button disabled=${!idle} onClick=${() => setEditing(true)}>${idle && mayBeSecret(query.data.value) ? 'Show and edit' : 'Edit'}</button>
         <${DialogButton} label="Delete" class="risky" disabled=${!idle}>${close => html`<${DeleteDialog} current=${query.data} onClose=${close} />`}<//>

@@ -1,7 +1,7 @@
 // Lists the keys of a folder or a search. Values may be large, so each is read only once its row is on the screen, and only a preview is kept.
 import { html, useEffect, useRef, useState } from './lib/preact.js';
-import { read } from './api.js';
-import { asText, intersect, keyRange } from './bytes.js';
+import { read, readPage } from './api.js';
+import { asText, keyRange } from './bytes.js';
 import { Badge, KeyLink, LIVE, Paged, Table } from './components.js';
 import { count, size } from './format.js';
 import { identify } from './kubernetes.js';
@@ -14,15 +14,6 @@ const MATCH_CONTEXT_LENGTH = 60;
 
 /** Values are read one at a time. Never rejects. */
 let lastRead = Promise.resolve();
-
-/** The ranges may overlap. */
-async function readPage(ranges, from = '\0') {
-  const remaining = ranges.map(range => intersect(range, { key: from, end: '\0' })).filter(Boolean);
-  const pages = await Promise.all(remaining.map(range => read(range, { keys_only: true, limit: PAGE_SIZE + 1 })));
-  const byKey = new Map(pages.flatMap(page => page.kvs).map(kv => [kv.key, kv]));
-  const keys = [...byKey.keys()].sort();
-  return { items: keys.slice(0, PAGE_SIZE).map(key => byKey.get(key)), next: keys[PAGE_SIZE] };
-}
 
 /** Returns [before, match, after] within the line of the first match, or null. Ignores the case of ASCII letters, as Search does. */
 function findMatch(text, search) {
@@ -55,7 +46,7 @@ async function summarize(key, search) {
 }
 
 export const KeyList = ({ ranges, folder }) => html`<div class="key-list">
-  <${Paged} load=${from => readPage(ranges, from)} refresh=${LIVE}>${kvs => html`
+  <${Paged} load=${from => readPage(ranges, from, PAGE_SIZE)} refresh=${LIVE}>${kvs => html`
     <${Table} columns=${['Key', 'Value', '#Size', '#Version', '#Mod revision']}>${kvs.map(kv => html`<${Row} key=${kv.key} kv=${kv} folder=${folder} />`)}<//>`}
   <//>
 </div>`;

@@ -1,7 +1,7 @@
 // What is in the store? The tree, search, and the actions on a folder.
 import { html, useMemo } from './lib/preact.js';
 import { read, readablePrefixes, readableRanges, state, write } from './api.js';
-import { fromBase64, parseKey, prefixRange, rangeFields, showKey } from './bytes.js';
+import { folderOf, fromBase64, parseKey, prefixRange, rangeFields, showKey } from './bytes.js';
 import {
   Breadcrumbs, Card, Dialog, DialogButton, Empty, LIVE, Loaded, PageHeader, Paged, go, link, useQuery,
 } from './components.js';
@@ -11,8 +11,6 @@ import { plural } from './format.js';
 import { ExportButton, ImportDialog } from './transfer.js';
 import { Tree } from './tree.js';
 import { UndoHint } from './undo.js';
-
-const folderOf = path => path.slice(0, path.lastIndexOf('/') + 1);
 
 export function Keys({ parameters: { key, prefix = '', search, values } }) {
   const folder = key ? folderOf(key) : prefix;

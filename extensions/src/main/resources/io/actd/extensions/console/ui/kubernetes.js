@@ -1,4 +1,4 @@
-// Has the member turn Kubernetes objects into YAML. The values of a page share requests.
+// Has the member decode values, and turn Kubernetes objects into YAML. The values of a page share requests.
 import { html, useMemo, useState } from './lib/preact.js';
 import { call } from './api.js';
 import { asText, fromBase64 } from './bytes.js';
@@ -17,12 +17,14 @@ export const mayBeSecret = bytes => mayBeKubernetes(bytes) && /(\x12\x06|kind[^]
 /** The values without a response, oldest first. One request is in flight at a time. */
 const waiting = [];
 
-function decode(bytes, revision, options, signal) {
-  if (!mayBeKubernetes(bytes)) return {};
+/** Returns the DecodedValue of { key, bytes, revision }, of which only the bytes are required. */
+export function decodeLater({ options, ...value }) {
   return new Promise((resolve, reject) => {
-    if (waiting.push({ bytes, revision, options: JSON.stringify(options), signal, resolve, reject }) === 1) setTimeout(sendWaiting);
+    if (waiting.push({ ...value, options: JSON.stringify(options), resolve, reject }) === 1) setTimeout(sendWaiting);
   });
 }
+
+const decode = (bytes, revision, options, signal) => (mayBeKubernetes(bytes) ? decodeLater({ bytes, revision, options, signal }) : {});
 
 async function sendWaiting() {
   while (waiting.length) {
@@ -33,7 +35,7 @@ async function sendWaiting() {
     }
     let total = 0;
     const end = waiting.findIndex((next, i) => ((total += next.bytes.length) > MAX_BATCH_BYTES && i > 0) || i === MAX_BATCH_VALUES || next.options !== options);
-    const kvs = waiting.slice(0, end < 0 ? undefined : end).map(({ bytes, revision }) => ({ value: btoa(bytes), mod_revision: revision }));
+    const kvs = waiting.slice(0, end < 0 ? undefined : end).map(({ key = '', bytes, revision }) => ({ key: btoa(key), value: btoa(bytes), mod_revision: revision }));
     try {
       const { values } = await call('actd/decode', { kvs, options: JSON.parse(options) });
       for (const value of values) waiting.shift().resolve({ ...value, yaml: asText(fromBase64(value.yaml)) });

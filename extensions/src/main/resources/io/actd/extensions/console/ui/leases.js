@@ -1,28 +1,22 @@
 // Who holds this lock?
-import { html, useMemo, useState } from './lib/preact.js';
+import { html, useState } from './lib/preact.js';
 import { read, write } from './api.js';
-import { fromBase64, parseKey, prefixRange, showKey } from './bytes.js';
-import { Badge, Bar, Card, Dialog, Empty, KeyLink, LIVE, PERIODIC, PageHeader, Paged, Table, go, link } from './components.js';
+import { fromBase64, prefixRange, showKey } from './bytes.js';
+import { Badge, Bar, Card, Dialog, Empty, KeyLink, LIVE, PERIODIC, PageHeader, Paged, SearchField, Table, go, link } from './components.js';
 import { count, duration, hexId, plural } from './format.js';
 
 const PAGE_SIZE = 50;
 const SHOWN_KEYS = 3;
 const SHOWN_VALUE_BYTES = 256;
 const KINDS = { LOCK: 'Lock', ELECTION: 'Election', PEKKO_LEASE: 'Pekko lease' };
+const AMBIGUOUS = `etcd's clients write such keys for a lock or an election, and then the oldest key is the holder's.
+  Registrations look the same, and have no holder.`;
 
-export function Leases({ parameters: { search = '', lock } }) {
-  function submit(event) {
-    event.preventDefault();
-    go('leases', { search: parseKey(event.target.elements.text.value.trim()) || undefined });
-  }
-  // Memoized, because each rendering would reset what the user has typed.
-  const form = useMemo(() => html`<form class="actions" role="search" onSubmit=${submit}>
-    <input type="search" name="text" value=${showKey(search)} placeholder="Lease ID or key  ( / )" aria-label="Search" />
-  </form>`, [search]);
-  return html`
-    <${PageHeader} title="Locks and leases">${form}<//>
-    ${lock === undefined ? html`<${Lists} key=${search} search=${search} />` : html`<${Queue} key=${lock} name=${lock} />`}`;
-}
+export const Leases = ({ parameters: { search = '', lock } }) => html`
+  <${PageHeader} title="Locks and leases">
+    <${SearchField} value=${search} placeholder="Lease ID or key" onSearch=${search => go('leases', { search })} />
+  <//>
+  ${lock === undefined ? html`<${Lists} key=${search} search=${search} />` : html`<${Queue} key=${lock} name=${lock} />`}`;
 
 function Lists({ search }) {
   const request = { filter: btoa(search), limit: PAGE_SIZE };
@@ -32,24 +26,32 @@ function Lists({ search }) {
   const [revoking, setRevoking] = useState(null);
   const revoke = lease => html`<td class="number"><button class="risky" onClick=${() => setRevoking(lease)}>Revoke</button></td>`;
   return html`
-    <${Card} id="locks" title="Locks and elections">
-      <${Paged} path="actd/leases" field="leases" request=${{ ...request, holders_only: true }} refresh=${refresh}>${leases => leases.length
-        ? html`<${Table} columns=${['Name', 'Type', 'Holder', 'Time left', '#Waiters', '']}>
-          ${leases.flatMap(lease => (lease.locks ?? []).map(lock => html`<tr key=${lock.key}>
-            <td><a class="mono" href=${lockLink(lock)}>${showKey(fromBase64(lock.name))}</a></td>
-            <td><${Badge} tone=${lock.value && 'accent'}>${KINDS[lock.kind ?? (lock.value ? 'ELECTION' : 'LOCK')]}<//></td>
-            <td class="mono">
-              ${lock.value && html`<b>${showKey(fromBase64(lock.value))}</b>, `}
-              <a class="nowrap" href=${link('keys', { key: fromBase64(lock.key) })}>lease ${hexId(lease.ID)}</a>
-            </td>
-            <${TimeLeft} lease=${lease} />
-            <td class="number">${lock.kind === 'PEKKO_LEASE' ? '–' : html`<a href=${lockLink(lock)}>${count(lock.waiters)}</a>`}</td>
-            ${revoke(lease)}
-          </tr>`))}
-        <//>
-        ${leases.some(lease => lease.more_locks) && html`<p class="pager muted">A lease has more locks than fit here. Search for them by name.</p>`}`
-        : noMatches || html`<${Empty} title="Nobody holds a lock">Locks and elections of etcd's clients and of actdctl, and Pekko's leases, appear here.<//>`}<//>
-    <//>
+    <div class="stack">
+      <${Paged} path="actd/leases" field="leases" request=${{ ...request, holders_only: true }} refresh=${refresh}>${leases => {
+        const all = leases.flatMap(lease => (lease.locks ?? []).map(lock => ({ lease, lock })));
+        const { held, possible } = Object.groupBy(all, ({ lock }) => (lock.kind === 'UNKNOWN' ? 'possible' : 'held'));
+        return html`
+          ${(held || !possible) && html`<${Card} id="locks" title="Locks and elections">${held
+            ? html`<${Table} columns=${['Name', 'Type', 'Holder', 'Time left', '#Waiters', '']}>${held.map(({ lease, lock }) => html`<tr key=${lock.key}>
+              <td><a class="mono" href=${lockLink(lock)}>${showKey(fromBase64(lock.name))}</a></td>
+              <td><${Badge} tone=${lock.value && 'accent'}>${KINDS[lock.kind ?? 'LOCK']}<//></td>
+              <${OldestKey} lease=${lease} lock=${lock} />
+              <td class="number">${lock.kind === 'PEKKO_LEASE' ? '–' : html`<a href=${lockLink(lock)}>${count(lock.waiters)}</a>`}</td>
+              ${revoke(lease)}
+            </tr>`)}<//>`
+            : noMatches || html`<${Empty} title="Nobody holds a lock">Locks and elections of etcd's clients and of actdctl, and Pekko's leases, appear here.<//>`}<//>`}
+          ${possible && html`<${Card} id="named" title="Keys named after their leases">
+            <p class="none muted">${AMBIGUOUS}</p>
+            <${Table} columns=${['Name', 'Oldest key', 'Time left', '#Keys', '']}>${possible.map(({ lease, lock }) => html`<tr key=${lock.key}>
+              <td><a class="mono" href=${lockLink(lock)}>${showKey(fromBase64(lock.name))}</a></td>
+              <${OldestKey} lease=${lease} lock=${lock} />
+              <td class="number"><a href=${lockLink(lock)}>${count(Number(lock.waiters ?? 0) + 1)}</a></td>
+              ${revoke(lease)}
+            </tr>`)}<//>
+          <//>`}
+          ${leases.some(lease => lease.more_locks) && html`<p class="pager muted">A lease has more locks than fit here. Search for them by name.</p>`}`;
+      }}<//>
+    </div>
     <${Card} id="leases" title="Leases">
       <${Paged} path="actd/leases" field="leases" request=${request} refresh=${refresh}>${leases => leases.length
         ? html`<${Table} columns=${['ID', 'Keys', 'Time left', '#Granted TTL', '']}>
@@ -70,6 +72,13 @@ function Lists({ search }) {
     <//>`}`;
 }
 
+const OldestKey = ({ lease, lock }) => html`
+  <td class="mono">
+    ${lock.value && html`<b>${showKey(fromBase64(lock.value))}</b>, `}
+    <a class="nowrap" href=${link('keys', { key: fromBase64(lock.key) })}>lease ${hexId(lease.ID)}</a>
+  </td>
+  <${TimeLeft} lease=${lease} />`;
+
 export const LeaseLink = ({ id }) => html`<a class="mono" href=${link('leases', { search: `0x${hexId(BigInt.asUintN(64, BigInt(id)))}` })}>${hexId(id)}</a>`;
 
 /** A Pekko lease is a single key, without a queue. */
@@ -88,18 +97,19 @@ async function readQueue(name, { revision = 0, shown = 0, position = 0 } = {}) {
   return { items: kvs.slice(shown, end), position, next };
 }
 
-const Queue = ({ name }) => html`<${Card} id="queue" title="Holder and waiters of ${showKey(name)}">
+const Queue = ({ name }) => html`<${Card} id="queue" title="Keys of ${showKey(name)}, oldest first">
   <${Paged} load=${token => readQueue(name, token)} refresh=${LIVE}>${(kvs, { position }) => kvs.length
-    ? html`<${Table} columns=${['Position', 'Key', 'Value', 'Lease', '#Since revision']}>
+    ? html`<p class="none muted">In a lock or an election, the oldest key is the holder's, and the others wait in this order.</p>
+      <${Table} columns=${['Position', 'Key', 'Value', 'Lease', '#Since revision']}>
       ${kvs.map((kv, i) => html`<tr key=${kv.key}>
-        <td>${position + i ? `Waiter ${count(position + i)}` : html`<${Badge} tone="good">Holder<//>`}</td>
+        <td>${position + i ? count(position + i + 1) : html`<${Badge} tone="good">Oldest<//>`}</td>
         <td><${KeyLink} name=${kv.key} /></td>
         <td class="mono">${showKey(kv.value.slice(0, SHOWN_VALUE_BYTES))}</td>
         <td class="mono nowrap">${kv.lease && html`<${LeaseLink} id=${kv.lease} />`}</td>
         <td class="number">${count(kv.create_revision)}</td>
       </tr>`)}
     <//>`
-    : html`<${Empty} title=${position ? 'No more waiters' : 'Nobody holds this lock'} />`}<//>
+    : html`<${Empty} title=${position ? 'No more keys' : 'No keys'} />`}<//>
 <//>`;
 
 const TimeLeft = ({ lease: { TTL = 0, grantedTTL } }) =>

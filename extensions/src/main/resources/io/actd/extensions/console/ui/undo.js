@@ -73,12 +73,12 @@ async function applySteps(undo, steps, signal, onProgress) {
 }
 
 /** `undo` is { name, range, revision, unixMillis }, with the time of the next revision. Closing the dialog stops the undo after the current step. */
-export function UndoDialog({ undo, onClose }) {
+export function UndoDialog({ undo, isFiltered, onClose }) {
   const [attempt, setAttempt] = useState(0);
-  return html`<${UndoAttempt} key=${attempt} undo=${undo} onClose=${onClose} onRetry=${() => setAttempt(attempt + 1)} />`;
+  return html`<${UndoAttempt} key=${attempt} undo=${undo} isFiltered=${isFiltered} onClose=${onClose} onRetry=${() => setAttempt(attempt + 1)} />`;
 }
 
-function UndoAttempt({ undo, onClose, onRetry }) {
+function UndoAttempt({ undo, isFiltered, onClose, onRetry }) {
   const [failed, setFailed] = useState(false);
   const [done, setDone] = useState(null);
   const aborter = useMemo(() => new AbortController(), []);
@@ -96,6 +96,7 @@ function UndoAttempt({ undo, onClose, onRetry }) {
   return html`<${Dialog} title="Restore ${undo.name} to revision ${count(undo.revision)}?" action="Change ${plural(total, 'key')}" danger
       disabled=${!total || failed} onConfirm=${apply} onClose=${onClose}>
     <p>This undoes <b>revision ${count(Number(undo.revision) + 1)}${undo.unixMillis && ` of ${time(undo.unixMillis)}`}</b> and all later changes to ${undo.range.end ? 'these keys' : 'this key'}.</p>
+    ${isFiltered && html`<p class="notice warn">The filters of the history do not apply. This also undoes the changes that they hide.</p>`}
     <${Loaded} query=${{ ...preview, retry: onRetry }}>${() => failed ? html`
       <p><button type="button" onClick=${onRetry}>Preview again</button></p>` : done !== null && steps.length > 1 ? html`
       <p role="status"><${Bar} value=${done} max=${steps.length} /> Step ${done + 1} of ${steps.length}</p>

@@ -1,14 +1,18 @@
 // Shows values and the differences between them: JSON, text, Kubernetes objects and binary data.
-import { html, useMemo } from './lib/preact.js';
+import { html, useMemo, useState } from './lib/preact.js';
 import { diffLines } from './lib/diff.js';
 import { asText, toHex } from './bytes.js';
 import { Loaded } from './components.js';
-import { plural, size } from './format.js';
+import { count, plural, size } from './format.js';
 import { mayBeKubernetes, pathOf, useDecoded } from './kubernetes.js';
 
 const MAX_SHOWN_BYTES = 65_536;
 const MAX_DIFF_EDITS = 400;
-const MAX_DIFF_LINES = 40;
+/** Of a value that is created, deleted or replaced as a whole, this much is shown at first. */
+const FIRST_LINES = 40;
+const FIRST_CHARS = 4000;
+/** The unchanged part of a long line that is shown next to a change. */
+const CONTEXT_CHARS = 200;
 const CONTEXT_LINES = 2;
 const MAX_HANGING_INDENT = 20;
 const JSON_TOKEN = /"(?:[^"\\]|\\.)*"(?:\s*:)?|\{\s*\}|\[\s*\]|[{}[\],]|[^\s{}[\],"]+/g;
@@ -49,9 +53,11 @@ export function describe(bytes) {
   return { format: parseJson(bytes) ? 'JSON' : asText(bytes) === null ? 'Binary' : 'Text', kubernetes: mayBeKubernetes(bytes) };
 }
 
+const wholeText = (bytes, format) => (format === 'Binary' ? hexDump(bytes) : format === 'JSON' ? indent(asText(bytes)) : asText(bytes));
+
 /** The value as text in a format of describe(), cut off if it is long. */
 function asFormat(bytes, format) {
-  const text = format === 'Binary' ? hexDump(bytes.slice(0, MAX_SHOWN_BYTES)) : format === 'JSON' ? indent(asText(bytes)) : asText(bytes);
+  const text = wholeText(format === 'Binary' ? bytes.slice(0, MAX_SHOWN_BYTES) : bytes, format);
   const limit = format === 'Binary' ? Infinity : MAX_SHOWN_BYTES;
   const cut = format === 'Binary' ? bytes.length > MAX_SHOWN_BYTES : text.length > limit;
   return cut ? `${text.slice(0, limit)}\n… the rest of ${size(bytes.length)} is not shown` : text;
@@ -62,12 +68,13 @@ function highlight(json) {
     i % 2 ? html`<span class=${part.endsWith(':') ? 'name' : part[0] === '"' ? 'string' : 'literal'}>${part}</span>` : part);
 }
 
-export function Value({ bytes, format }) {
+/** `compact` keeps JSON on one line. */
+export function Value({ bytes, format, compact }) {
   return useMemo(() => {
     if (!bytes) return html`<pre class="value muted">The value is empty.</pre>`;
-    const text = asFormat(bytes, format);
+    const text = compact && format === 'JSON' ? oneLine(asText(bytes), ' ') : asFormat(bytes, format);
     return html`<pre class="value" tabindex="0">${format === 'JSON' ? highlight(text) : text}</pre>`;
-  }, [bytes, format]);
+  }, [bytes, format, compact]);
 }
 
 /** Highlights only the start of a long text, which would otherwise need too many elements. */
@@ -92,7 +99,7 @@ export function Diff({ before = '', after = '' }) {
   return useMemo(() => {
     if (before === after) return before ? remark('The value is the same.') : null;
     if ([before, after].some(mayBeKubernetes)) return html`<${KubernetesDiff} before=${before} after=${after} />`;
-    return diffOf([{ bytes: before }, { bytes: after }]) ?? remark('The values differ in white space, or in a part that is not shown.');
+    return diffOf([{ bytes: before }, { bytes: after }]) ?? remark('The values differ only in white space.');
   }, [before, after]);
 }
 
@@ -106,27 +113,58 @@ function KubernetesDiff({ before, after }) {
 
 /** Returns null if the two values look the same. */
 function diffOf(values) {
-  const [old, now] = values.map(({ bytes, yaml, hidden }) => yaml || (hidden ? '<hidden>\n' : bytes && asFormat(bytes, describe(bytes).format) + '\n'));
+  const [old, now] = values.map(({ bytes, yaml, hidden }) => yaml || (hidden ? '<hidden>\n' : bytes && wholeText(bytes, describe(bytes).format) + '\n'));
   if (old === now) return null;
-  const parts = diffLines(old, now, { maxEditLength: MAX_DIFF_EDITS }) ?? [{ removed: true, value: old }, { added: true, value: now }];
-  const yamlLines = values[1].yaml && now.split('\n');
   const show = values.some(({ yaml }) => yaml) ? highlightYaml : line => line;
+  const parts = old && now && diffLines(old, now, { maxEditLength: MAX_DIFF_EDITS });
+  if (!parts) return html`<pre class="diff">
+    ${old && now && html`<div class="gap">More than ${MAX_DIFF_EDITS} lines differ, so these are both values as a whole.</div>`}
+    ${[['del', old], ['ins', now]].map(([tag, text]) => text && html`<${WholeValue} tag=${tag} text=${text} show=${show} />`)}
+  </pre>`;
+  const yamlLines = values[1].yaml && now.split('\n');
   let end = 0;
   return html`<pre class="diff">${parts.map((part, i) => {
-    const last = i === parts.length - 1;
     if (!part.removed) end += part.count;
-    const path = yamlLines && !last && !part.added && !part.removed && pathOf(yamlLines, Math.max(0, end - CONTEXT_LINES));
-    return diffPart(part, i === 0, last, path, show);
+    if (part.added || part.removed) return changedLines(part, parts[part.added ? i - 1 : i + 1]).map(line => row(part.added ? 'ins' : 'del', line, show));
+    const last = i === parts.length - 1;
+    const lines = linesOf(part.value);
+    const rows = some => some.map(line => row('div', line.length > 2 * CONTEXT_CHARS ? `${line.slice(0, CONTEXT_CHARS)}…` : line, show));
+    const [head, tail] = [i ? CONTEXT_LINES : 0, last ? 0 : CONTEXT_LINES];
+    const hidden = lines.length - head - tail;
+    if (hidden <= 2) return rows(lines);
+    const path = yamlLines && !last && pathOf(yamlLines, Math.max(0, end - CONTEXT_LINES));
+    const gap = html`<div class="gap">${plural(hidden, 'unchanged line')}${path ? `, then in ${path}` : ''}</div>`;
+    return [...rows(lines.slice(0, head)), gap, ...rows(lines.slice(head + hidden))];
   })}</pre>`;
 }
 
-function diffPart({ added, removed, value }, first, last, path, show) {
-  const lines = value.split('\n').slice(0, -1);
-  const hangingIndent = line => ({ '--indent': `${Math.min(line.match(/^[ -]*/)[0].length + 2, MAX_HANGING_INDENT)}ch` });
-  const row = line => html`<${added ? 'ins' : removed ? 'del' : 'div'} style=${hangingIndent(line)}>${show(line)}<//>`;
-  const [head, tail] = added || removed ? [MAX_DIFF_LINES, 0] : [first ? 0 : CONTEXT_LINES, last ? 0 : CONTEXT_LINES];
-  const hidden = lines.length - head - tail;
-  if (hidden <= 2) return lines.map(row);
-  const gap = html`<div class="gap">${plural(hidden, added ? 'more added line' : removed ? 'more removed line' : 'unchanged line')}${path ? `, then in ${path}` : ''}</div>`;
-  return [...lines.slice(0, head).map(row), gap, ...lines.slice(head + hidden).map(row)];
+const linesOf = text => text.split('\n').slice(0, -1);
+
+function row(tag, line, show) {
+  const hangingIndent = `${Math.min(line.match(/^[ -]*/)[0].length + 2, MAX_HANGING_INDENT)}ch`;
+  return html`<${tag} style=${{ '--indent': hangingIndent }}>${show(line)}<//>`;
+}
+
+/** The lines of a removed or added part. If one long line replaces another, most of their common start and end is left out. */
+function changedLines(part, neighbor) {
+  const lines = linesOf(part.value);
+  if (part.count !== 1 || neighbor?.count !== 1 || !(neighbor.added || neighbor.removed)) return lines;
+  const [[line], [other]] = [lines, linesOf(neighbor.value)];
+  const shorter = Math.min(line.length, other.length);
+  let [start, end] = [0, 0];
+  while (start < shorter && line[start] === other[start]) start++;
+  while (start + end < shorter && line.at(-1 - end) === other.at(-1 - end)) end++;
+  const [before, after] = [start, end].map(common => (common > 2 * CONTEXT_CHARS ? common - CONTEXT_CHARS : 0));
+  return [`${before ? '…' : ''}${line.slice(before, line.length - after)}${after ? '…' : ''}`];
+}
+
+/** Each click shows ten times as much. */
+function WholeValue({ tag, text, show }) {
+  const [factor, setFactor] = useState(1);
+  const lines = text.slice(0, Math.min(text.length - 1, factor * FIRST_CHARS)).split('\n', factor * FIRST_LINES);
+  const rest = text.length - 1 - lines.join('\n').length;
+  return html`
+    ${lines.map(line => row(tag, line, show))}
+    ${rest > 0 && html`<div class="gap"><button type="button" onClick=${() => setFactor(10 * factor)}>Show more</button>
+      ${' '}${count(rest)} more characters are ${tag === 'ins' ? 'added' : 'removed'}.</div>`}`;
 }

@@ -1,0 +1,153 @@
+// What do the Pekko applications keep in the store? An application is the keys under its actd.prefix, as actd-pekko and
+// actd-pekko-persistence write them.
+import { html } from './lib/preact.js';
+import { call, isDenied, mayRead, nextPage, read, readPage, readablePrefixes, readableRanges } from './api.js';
+import { fromBase64, keyRange, parseKey, prefixRange, showKey } from './bytes.js';
+import { Card, Empty, Loaded, PERIODIC, PageHeader, Paged, SearchField, Table, go, link, useQuery } from './components.js';
+import { Entity, looksLikeState, readSequenceNr } from './entity.js';
+import { count } from './format.js';
+import { LeaseLink } from './leases.js';
+
+const DEFAULT_PREFIX = 'pekko/';
+const PAGE_SIZE = 20;
+const MAX_FOLDERS = 100;
+const MAX_CHILDREN = 200;
+const PARALLEL_CALLS = 4;
+const MAX_OWNER_BYTES = 256;
+const UUID = '[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$';
+
+/** The folders under an application's prefix, and how the first key-value of each looks. Other programs use the same names. */
+const FOLDERS = {
+  'cluster/': ({ value }) => new RegExp(`^${UUID}`).test(value),
+  'lease/': ({ value }) => new RegExp(`\n${UUID}`).test(value),
+  'journal/': ({ key }) => /\0(deleted|highest|(event|tags)\/[0-9a-f]{16})$/.test(key),
+  'snapshot/': ({ key }) => /\0[0-9a-f]{16}$/.test(key),
+  'state/': ({ value }) => looksLikeState(value),
+};
+
+/** Returns { prefix } if the folder is one of an application, and else its { children } and whether it has `more`. */
+async function inspectFolder(folder) {
+  const name = Object.keys(FOLDERS).find(name => folder.endsWith(name));
+  const [first] = name ? (await read(prefixRange(folder), { limit: 1 })).kvs : [];
+  if (first && FOLDERS[name](first)) return { prefix: folder.slice(0, -name.length) };
+  const page = await call('actd/usage', { prefix: btoa(folder), count_only: true, serializable: true, limit: MAX_CHILDREN });
+  const children = (page.children ?? []).map(child => fromBase64(child.prefix)).filter(child => child !== folder && child.endsWith('/'));
+  return { children, more: Boolean(page.next_page_token) };
+}
+
+/** Searches the folders breadth first, but those with a promising name at once. Returns { prefixes, complete }. */
+async function findApplications(signal) {
+  const isPromising = folder => /pekko/i.test(folder.match(/[^/]*\/?$/)[0]) || Object.keys(FOLDERS).some(name => folder.endsWith(name));
+  const queue = [...readablePrefixes()];
+  if (mayRead(prefixRange(DEFAULT_PREFIX))) queue.unshift(DEFAULT_PREFIX);
+  const [visited, prefixes] = [new Set(), new Set()];
+  let complete = true;
+  while (queue.length && visited.size < MAX_FOLDERS && !signal.aborted) {
+    const folders = [...new Set(queue.splice(0, PARALLEL_CALLS))].filter(folder => !visited.has(folder));
+    for (const folder of folders) visited.add(folder);
+    for (const { prefix, children = [], more } of await Promise.all(folders.map(inspectFolder))) {
+      if (prefix !== undefined) prefixes.add(prefix);
+      if (more) complete = false;
+      for (const child of children) queue[isPromising(child) ? 'unshift' : 'push'](child);
+    }
+  }
+  return { prefixes: [...prefixes].sort(), complete: complete && !queue.length };
+}
+
+/** `id` is a persistence ID, and `to` the newest of its events to show. */
+export function Pekko({ parameters: { prefix, search = '', id, to } }) {
+  if (id !== undefined) return html`<${Entity} key="${prefix}\0${id}" prefix=${prefix ?? DEFAULT_PREFIX} id=${id} to=${Number(to)} />`;
+  return html`<${Applications} chosen=${prefix} search=${search} />`;
+}
+
+function Applications({ chosen, search }) {
+  const query = useQuery(findApplications, []);
+  const { prefixes = [], complete } = query.data ?? {};
+  const prefix = chosen ?? prefixes[0];
+  function open(event) {
+    event.preventDefault();
+    go('pekko', { prefix: parseKey(event.target.elements.prefix.value) });
+    event.target.reset();
+  }
+  return html`
+    <${PageHeader} title="Pekko">
+      ${prefix !== undefined && html`<${SearchField} value=${search} placeholder="Persistence ID" onSearch=${search => go('pekko', { prefix, search })} />`}
+    <//>
+    <form id="applications" class="actions" onSubmit=${open}>
+      ${[...new Set([...prefixes, prefix])].filter(each => each !== undefined).map(each => html`
+        <a key=${each} class="button mono" href=${link('pekko', { prefix: each })} aria-current=${String(each === prefix)}>${showKey(each) || 'No prefix'}</a>`)}
+      <input key="input" class="mono" name="prefix" placeholder="Another actd.prefix" aria-label="Another actd.prefix" />
+      ${complete === false && html`<span class="muted">The store has too many folders to search them all. Enter the prefix of a missing application.</span>`}
+    </form>
+    ${prefix !== undefined ? html`<${Application} key=${prefix} prefix=${prefix} search=${search} />` : html`<${Loaded} query=${query}>${() => html`
+      <${Card}><${Empty} title="No Pekko applications found">An application appears here when it keeps its nodes, leases or entities in keys that you may read.<//><//>`}<//>`}`;
+}
+
+const Application = ({ prefix, search }) => html`
+  ${!search && html`
+    <${Section} id="nodes" title="Nodes" folder="${prefix}cluster/" view=${Nodes} />
+    <${Section} id="pekko-leases" title="Leases" folder="${prefix}lease/" view=${Leases} />`}
+  <div class="columns" key=${search}>
+    <${Section} id="entities" title="Event-sourced entities" folder="${prefix}journal-id/" view=${Entities} prefix=${prefix} search=${search} />
+    <${Section} id="states" title="Durable states" folder="${prefix}state/" view=${States} prefix=${prefix} search=${search} />
+  </div>`;
+
+const Section = ({ id, title, view, ...properties }) => html`<${Card} id=${id} title=${title}>
+  ${readableRanges(properties.folder).length ? html`<${view} ...${properties} />` : none('Your roles do not allow you to read this.')}
+<//>`;
+
+const none = text => html`<p class="none muted">${text}</p>`;
+
+const Nodes = ({ folder }) => html`
+  <${Paged} load=${from => readPage(readableRanges(folder), from, PAGE_SIZE, { keys_only: false })} refresh=${PERIODIC}>${kvs => {
+    const nodes = kvs.map(kv => [kv, kv.key.slice(folder.length).match(/^([^]*?)\/nodes\/([^]*)$/)]).filter(([, match]) => match);
+    return !nodes.length ? none('No node is registered.') : html`<${Table} columns=${['Address', 'Cluster', 'Session', '#Since revision']}>
+      ${nodes.map(([kv, [, cluster, address]]) => html`<tr key=${kv.key}>
+        <td class="mono">${showKey(address)}</td>
+        <td class="mono">${showKey(cluster)}</td>
+        <${Session} kv=${kv} />
+      </tr>`)}
+    <//>`;
+  }}<//>`;
+
+const Leases = ({ folder }) => html`
+  <${Paged} load=${from => readPage(readableRanges(folder), from, PAGE_SIZE, { keys_only: false })} refresh=${PERIODIC}>${kvs =>
+    !kvs.length ? none('No lease is held.') : html`<${Table} columns=${['Name', 'Holder', 'Session', '#Since revision']}>
+      ${kvs.map(kv => html`<tr key=${kv.key}>
+        <td class="mono">${showKey(kv.key.slice(folder.length))}</td>
+        <td class="mono">${showKey(kv.value.slice(0, MAX_OWNER_BYTES).split('\n')[0])}</td>
+        <${Session} kv=${kv} />
+      </tr>`)}
+    <//>`}<//>`;
+
+const Session = ({ kv }) => html`
+  <td class="nowrap">${kv.lease && html`<${LeaseLink} id=${kv.lease} />`}</td>
+  <td class="number">${count(kv.mod_revision)}</td>`;
+
+/**
+ * Returns a page of the IDs in a folder that contain a text, each with number(id). Search matches whole keys and needs permission for
+ * the whole folder. Where that does not work, it returns the IDs that begin with the text.
+ */
+async function readIds(folder, search, number, token, signal) {
+  const anywhere = search && !folder.toLowerCase().includes(search.toLowerCase()) && mayRead(prefixRange(folder));
+  const { items, next } = anywhere
+    ? await nextPage('actd/search', { prefix: btoa(folder), text: btoa(search), limit: PAGE_SIZE, page_token: token }, 'keys', signal)
+    : await readPage(readableRanges(folder + search), token, PAGE_SIZE);
+  const ids = items.map(item => (anywhere ? fromBase64(item) : item.key).slice(folder.length));
+  const unlessDenied = error => (isDenied(error) ? undefined : Promise.reject(error));
+  return { items: await Promise.all(ids.map(async id => ({ id, number: await number(id).catch(unlessDenied) }))), next };
+}
+
+const Ids = ({ prefix, folder, search, column, number }) => html`
+  <${Paged} load=${(token, signal) => readIds(folder, search, number, token, signal)}>${items =>
+    !items.length ? none(search ? 'No persistence ID matches.' : 'There are none.') : html`<${Table} columns=${['Persistence ID', column]}>
+      ${items.map(({ id, number }) => html`<tr key=${id}>
+        <td><a class="mono" href=${link('pekko', { prefix, id })}>${showKey(id)}</a></td>
+        <td class="number">${number === undefined ? '–' : count(number)}</td>
+      </tr>`)}
+    <//>`}<//>`;
+
+const Entities = properties => html`<${Ids} ...${properties} column="#Highest sequence number" number=${id => readSequenceNr(properties.prefix, id, 'highest')} />`;
+
+const States = properties => html`<${Ids} ...${properties} column="#Revision"
+  number=${async id => (await read(keyRange(properties.folder + id), { keys_only: true })).kvs[0]?.version} />`;
