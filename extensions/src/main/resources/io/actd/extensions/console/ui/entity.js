@@ -13,6 +13,8 @@ const PAGE_SIZE = 25;
 const MAX_PAGE_BYTES = 2 << 20;
 /** A longer object is shown on request. */
 const PREVIEW_BYTES = 300;
+/** The ID of the serializer jackson-json. */
+const JACKSON_JSON = '31';
 
 const hex = sequenceNr => sequenceNr.toString(16).padStart(16, '0');
 const sequenceNrOf = digits => (/^00[01][0-9a-f]{13}$/.test(digits) ? parseInt(digits, 16) : 0);
@@ -32,7 +34,7 @@ export async function readSequenceNr(prefix, id, name) {
   return sequenceNrOf(kvs[0]?.value);
 }
 
-/** Returns the objects in a key-value, each with the key. A malformed value ends with one that has only a `problem` and the bytes. */
+/** Returns the objects in a key-value, each with the key. A malformed value ends with one that has a `problem`. */
 async function objectsOf({ key, value }, options, signal) {
   const { pekko_objects, problem = !pekko_objects && !options.from_sequence_nr && 'The format is unknown.' } =
     await decodeLater({ key, bytes: value, options, signal });
@@ -121,7 +123,7 @@ function StoredObject({ label, object: { key, unix_millis, serializer_id, manife
   const { format } = useMemo(() => describe(bytes), [bytes]);
   const isShort = format === 'Binary' ? bytes.length <= 64 : bytes.length <= PREVIEW_BYTES;
   const isDeleted = !problem && !serializer_id && !data;
-  const encoding = cbor ? 'CBOR' : format === 'JSON' ? 'JSON' : `Serializer ${serializer_id ?? 0}`;
+  const encoding = cbor ? 'CBOR' : format === 'JSON' || serializer_id === JACKSON_JSON ? 'JSON' : `Serializer ${serializer_id ?? 0}`;
   return html`<article class="stored">
     <header>
       ${label && html`<b>${label}</b>`}
@@ -131,7 +133,7 @@ function StoredObject({ label, object: { key, unix_millis, serializer_id, manife
       <a href=${link('keys', { key })}>Key</a>
       ${!isShort && html`<button aria-expanded=${String(open)} onClick=${() => setOpen(!open)}>${open ? 'Collapse' : 'Expand'}</button>`}
     </header>
-    ${open && truncated && html`<p class="notice warn">This is only the beginning of the object. The console decodes up to 64 KiB.</p>`}
+    ${(open || isShort) && truncated && html`<p class="notice warn">This is only the beginning of the object. The console decodes up to 64 KiB.</p>`}
     ${bytes && (isShort || open ? html`<${Value} bytes=${bytes} format=${format} compact=${isShort} />`
       : html`<div class="preview mono muted">${format === 'Binary' ? 'Binary data' : asText(bytes).slice(0, PREVIEW_BYTES)}</div>`)}
   </article>`;

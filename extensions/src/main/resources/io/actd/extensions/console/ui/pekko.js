@@ -16,13 +16,18 @@ const PARALLEL_CALLS = 4;
 const MAX_OWNER_BYTES = 256;
 const UUID = '[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$';
 
+const endsWithSequenceNr = ({ key }) => /\0[0-9a-f]{16}$/.test(key);
+
 /** The folders under an application's prefix, and how the first key-value of each looks. Other programs use the same names. */
 const FOLDERS = {
   'cluster/': ({ value }) => new RegExp(`^${UUID}`).test(value),
   'lease/': ({ value }) => new RegExp(`\n${UUID}`).test(value),
   'journal/': ({ key }) => /\0(deleted|highest|(event|tags)\/[0-9a-f]{16})$/.test(key),
-  'snapshot/': ({ key }) => /\0[0-9a-f]{16}$/.test(key),
+  'journal-id/': ({ value }) => !value,
+  'journal-tag/': endsWithSequenceNr,
+  'snapshot/': endsWithSequenceNr,
   'state/': ({ value }) => looksLikeState(value),
+  'state-tag/': ({ key, value }) => key.includes('\0') && !value,
 };
 
 /** Returns { prefix } if the folder is one of an application, and else its { children } and whether it has `more`. */
@@ -77,7 +82,7 @@ function Applications({ chosen, search }) {
       ${[...new Set([...prefixes, prefix])].filter(each => each !== undefined).map(each => html`
         <a key=${each} class="button mono" href=${link('pekko', { prefix: each })} aria-current=${String(each === prefix)}>${showKey(each) || 'No prefix'}</a>`)}
       <input key="input" class="mono" name="prefix" placeholder="Another actd.prefix" aria-label="Another actd.prefix" />
-      ${complete === false && html`<span class="muted">The store has too many folders to search them all. Enter the prefix of a missing application.</span>`}
+      ${complete === false && html`<span class="muted">Not all folders were searched. If an application is missing, enter its prefix.</span>`}
     </form>
     ${prefix !== undefined ? html`<${Application} key=${prefix} prefix=${prefix} search=${search} />` : html`<${Loaded} query=${query}>${() => html`
       <${Card}><${Empty} title="No Pekko applications found">An application appears here when it keeps its nodes, leases or entities in keys that you may read.<//><//>`}<//>`}`;

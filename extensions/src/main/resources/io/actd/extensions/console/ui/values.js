@@ -12,7 +12,7 @@ const MAX_DIFF_EDITS = 400;
 const FIRST_LINES = 40;
 const FIRST_CHARS = 4000;
 /** The unchanged part of a long line that is shown next to a change. */
-const CONTEXT_CHARS = 200;
+const CONTEXT_CHARS = 80;
 const CONTEXT_LINES = 2;
 const MAX_HANGING_INDENT = 20;
 const JSON_TOKEN = /"(?:[^"\\]|\\.)*"(?:\s*:)?|\{\s*\}|\[\s*\]|[{}[\],]|[^\s{}[\],"]+/g;
@@ -154,8 +154,8 @@ function changedLines(part, neighbor) {
   let [start, end] = [0, 0];
   while (start < shorter && line[start] === other[start]) start++;
   while (start + end < shorter && line.at(-1 - end) === other.at(-1 - end)) end++;
-  const [before, after] = [start, end].map(common => (common > 2 * CONTEXT_CHARS ? common - CONTEXT_CHARS : 0));
-  return [`${before ? '…' : ''}${line.slice(before, line.length - after)}${after ? '…' : ''}`];
+  const [before, after] = [start, end].map(common => (common > 3 * CONTEXT_CHARS ? common - CONTEXT_CHARS : 0));
+  return [`${before ? `${line.slice(0, CONTEXT_CHARS)}…` : ''}${line.slice(before, line.length - after)}${after ? '…' : ''}`];
 }
 
 /** Each click shows ten times as much. */
