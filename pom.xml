@@ -53,6 +53,7 @@
     <pekko.http.version>1.3.0</pekko.http.version> <!-- all modules need one version, also pekko-http-spray-json -->
     <pekko.grpc.version>1.1.1</pekko.grpc.version>
     <pekko.management.version>1.1.1</pekko.management.version>
+    <pekko.projection.version>1.0.0</pekko.projection.version>
     <pekko.grpc.plugin.version>1.1.0</pekko.grpc.plugin.version>
     <protobuf.version>3.25.9</protobuf.version> <!-- pekko-grpc and grpc-java are built for 3 -->
     <leveldbjni.version>1.8</leveldbjni.version>

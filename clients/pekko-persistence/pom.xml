@@ -4,7 +4,7 @@
   <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.2.0</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>actd-pekko-persistence</artifactId>
   <name>actd pekko persistence</name>
-  <description>Durable state, snapshots, a journal and a read journal for Pekko applications</description>
+  <description>Durable state, snapshots, a journal, a read journal and projections for Pekko applications</description>
 
   <properties>
     <maven.compiler.release>${client.java.release}</maven.compiler.release>
@@ -18,6 +18,10 @@
     <dependency><groupId>io.actd</groupId><artifactId>actd-pekko</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence_${scala.binary.version}</artifactId><version>${pekko.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-query_${scala.binary.version}</artifactId><version>${pekko.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-projection-core_${scala.binary.version}</artifactId><version>${pekko.projection.version}</version><scope>provided</scope></dependency>
+    <!-- Pekko Projection asks for an older version of this one. -->
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-protobuf-v3_${scala.binary.version}</artifactId><version>${pekko.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-projection-eventsourced_${scala.binary.version}</artifactId><version>${pekko.projection.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_${scala.binary.version}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -63,9 +63,9 @@ class ConsumerIT {
 
         projects.create(
                 "pekko",
-                String.join("", blocks(PEKKO_PAGES, "xml"))
-                        + dependency("org.apache.pekko", "pekko-cluster-typed_2.13", "1.7.0")
-                        + dependency("org.apache.pekko", "pekko-persistence-typed_2.13", "1.7.0"));
+                dependency("org.apache.pekko", "pekko-cluster-typed_2.13", "1.7.0")
+                        + dependency("org.apache.pekko", "pekko-persistence-typed_2.13", "1.7.0")
+                        + String.join("", blocks(PEKKO_PAGES, "xml")));
         projects.write("pekko" + MAIN, template("Pekko", String.join("", blocks(PEKKO_PAGES, "java"))));
         projects.write("pekko/src/main/resources/application.conf", String.join("", blocks(PEKKO_PAGES, "hocon")));
 

@@ -13,6 +13,8 @@
  * PREFIX journal-id/ID           written with the first event
  * PREFIX snapshot/ID␀N           one snapshot
  * </pre>
+ *
+ * <p>{@link io.actd.pekko.persistence.ActdProjection} keeps an offset in {@code PREFIX projection/NAME/KEY}.
  */
 @NullMarked
 package io.actd.pekko.persistence;

@@ -1,0 +1,240 @@
+package io.actd.pekko.persistence;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.client.Bytes;
+import io.actd.client.KeyValue;
+import io.actd.client.Keys;
+import io.actd.client.Op;
+import io.actd.client.Store;
+import io.actd.junit5.ActdCluster;
+import io.actd.junit5.ActdTest;
+import io.actd.pekko.persistence.ActdProjection.Handler;
+import io.actd.testkit.Polling;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.persistence.journal.Tagged;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.Sequence;
+import org.apache.pekko.projection.ProjectionId;
+import org.apache.pekko.projection.eventsourced.EventEnvelope;
+import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@ActdTest
+@Tag("slow")
+class ProjectionIT {
+    private static final ProjectionId ID = ProjectionId.of("sales", "all");
+    private static final String OFFSET_KEY = "pekko/projection/sales/all";
+
+    private ActorSystem system;
+    private Store store;
+    private ActorRef till;
+
+    @BeforeEach
+    void open(ActdCluster cluster, Store store) {
+        this.store = store;
+        store.delete(Op.delete(Keys.all()));
+        system =
+                JournalIT.start(cluster, "pekko.projection.restart-backoff { min-backoff = 20ms, max-backoff = 50ms }");
+        till = Ledger.of(system, "till");
+    }
+
+    @AfterEach
+    void close() {
+        system.terminate();
+        system.getWhenTerminated().toCompletableFuture().join();
+    }
+
+    private void sell(String... items) throws Exception {
+        var events = Stream.of(items).map(item -> new Tagged(item, Set.of("sale")));
+        Ledger.ask(till, new Ledger.Write(events.toList()));
+    }
+
+    private static String[] times(int count, String item) {
+        return IntStream.range(0, count).mapToObj(i -> item).toArray(String[]::new);
+    }
+
+    private ActorRef start(Handler<EventEnvelope<String>> handler) {
+        var source = EventSourcedProvider.<String>eventsByTag(Adapter.toTyped(system), "actd.query", "sale");
+        return Adapter.toClassic(Adapter.spawnAnonymous(system, ActdProjection.exactlyOnce(ID, source, handler)));
+    }
+
+    private static void count(ProjectionTransaction transaction, EventEnvelope<String> sale) {
+        var key = "sold/" + sale.event();
+        transaction.put(key, Bytes.of(transaction.get(key).map(Bytes::asLong).orElse(0L) + 1));
+    }
+
+    private long sold(String item) {
+        return store.get("sold/" + item).map(KeyValue::asLong).orElse(0L);
+    }
+
+    private static void await(String what, BooleanSupplier condition) {
+        Polling.await(what, Duration.ofMinutes(1), () -> Optional.of(true).filter(x -> condition.getAsBoolean()));
+    }
+
+    private void awaitSold(String item) {
+        await(item + " is counted", () -> sold(item) > 0);
+    }
+
+    private Optional<Offset> offset() {
+        return ActdProjection.readOffset(system, ID).toCompletableFuture().join();
+    }
+
+    @Test
+    void backlog_isCommittedInBatchesWithTheOffset() throws Exception {
+        assertEquals(Optional.empty(), offset());
+        sell(times(500, "apple"));
+        sell("plum");
+        long lastEvent = store.put("marker", "") - 1;
+
+        start(ProjectionIT::count);
+        awaitSold("plum");
+
+        assertEquals(500, sold("apple"));
+        assertEquals(Optional.of(Offset.sequence(TagOffset.of(lastEvent, 0))), offset());
+        var stored = store.get(OFFSET_KEY).orElseThrow();
+        assertEquals(store.get("sold/plum").orElseThrow().modRevision(), stored.modRevision());
+        assertTrue(stored.version() < 100, stored.version() + " transactions");
+    }
+
+    @Test
+    void stoppedAndStartedAgain_continuesAfterTheOffset() throws Exception {
+        var calls = new AtomicInteger();
+        var first = start((transaction, sale) -> {
+            calls.incrementAndGet();
+            count(transaction, sale);
+        });
+        sell("apple");
+        awaitSold("apple");
+        Ledger.stop(system, first);
+
+        start(ProjectionIT::count);
+        sell("apple", "plum");
+        awaitSold("plum");
+
+        assertEquals(2, sold("apple"));
+        assertEquals(1, calls.get());
+    }
+
+    @Test
+    void secondInstanceIsAhead_firstCommitsNothingStale() throws Exception {
+        var entered = new CompletableFuture<Void>();
+        var overtaken = new CompletableFuture<Void>();
+        sell("apple");
+        // These handlers read nothing, so only the offset can fence them.
+        start((transaction, sale) -> {
+            entered.complete(null);
+            overtaken.join();
+            transaction.put("sold/" + sale.event(), "1");
+        });
+        entered.join();
+        var second = start((transaction, sale) -> transaction.put("sold/" + sale.event(), "2"));
+        awaitSold("apple");
+        Ledger.stop(system, second);
+
+        overtaken.complete(null);
+        sell("plum");
+        awaitSold("plum");
+
+        assertEquals(2, sold("apple"));
+    }
+
+    @Test
+    void keyChangedAfterItWasRead_handlerRunsAgain() throws Exception {
+        var disturbed = new AtomicBoolean();
+        start((transaction, sale) -> {
+            count(transaction, sale);
+            if (!disturbed.getAndSet(true)) store.put("sold/apple", "10");
+        });
+        sell("apple", "plum");
+        awaitSold("plum");
+
+        assertEquals(11, sold("apple"));
+    }
+
+    @Test
+    void handlerAlwaysFailsAtOneEnvelope_earlierOnesAreCommittedAndAnOperatorCanSkipIt() throws Exception {
+        var failedAt = new CopyOnWriteArrayList<Sequence>();
+        sell("apple", "apple", "apple", "rotten", "plum");
+        start((transaction, sale) -> {
+            count(transaction, sale);
+            if (!sale.event().equals("rotten")) return;
+            failedAt.add((Sequence) sale.offset());
+            throw new IllegalArgumentException("rotten");
+        });
+        await("several restarts", () -> failedAt.size() > 10);
+        assertEquals(List.of(3L, 0L, 0L), List.of(sold("apple"), sold("rotten"), sold("plum")));
+
+        store.put(OFFSET_KEY, Long.toString(failedAt.get(0).value()));
+        awaitSold("plum");
+
+        assertEquals(List.of(3L, 0L), List.of(sold("apple"), sold("rotten")));
+    }
+
+    @Test
+    void batchExceedsTheLimitsOfATransaction_isSplit() throws Exception {
+        sell(times(6, "apple"));
+        sell("plum");
+        start((transaction, sale) -> {
+            count(transaction, sale);
+            for (int i = 0; i < 126; i++) transaction.put("copy/" + sale.sequenceNr() + "/" + i, "x".repeat(5000));
+        });
+        awaitSold("plum");
+
+        assertEquals(6, sold("apple"));
+        assertEquals(7 * 126, store.getAll(Keys.prefix("copy/")).count());
+    }
+
+    @Test
+    void keyWrittenAndDeletedInOneTransaction_lastWriteCounts() throws Exception {
+        store.put("old", "1");
+        Set<Optional<Bytes>> afterDelete = ConcurrentHashMap.newKeySet();
+        start((transaction, sale) -> {
+            transaction.put("old", "2");
+            transaction.delete("old");
+            afterDelete.add(transaction.get("old"));
+            count(transaction, sale);
+        });
+        sell("apple");
+        awaitSold("apple");
+
+        assertEquals(Set.of(Optional.empty()), afterDelete);
+        assertEquals(Optional.empty(), store.get("old"));
+    }
+
+    @Test
+    void resetWhileIdle_rebuildsTheResults() throws Exception {
+        start(ProjectionIT::count);
+        sell("apple", "apple", "plum");
+        awaitSold("plum");
+        store.put("pekko/projection/sales-2/all", "7");
+
+        ActdProjection.reset(system, "sales", Keys.prefix("sold/"))
+                .toCompletableFuture()
+                .join();
+        awaitSold("plum");
+
+        assertEquals(2, sold("apple"));
+        assertTrue(store.get("pekko/projection/sales-2/all").isPresent());
+        assertThrows(IllegalArgumentException.class, () -> ActdProjection.reset(system, "sales/all"));
+    }
+}
