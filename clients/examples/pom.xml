@@ -4,13 +4,10 @@
   <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.2.0</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>actd-examples</artifactId>
   <name>actd examples</name>
-  <description>Programs of one page each that use the client and the Pekko modules</description>
+  <description>Short programs that use the Java client, and a complete Pekko application</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- As in actd-pekko. -->
-    <pekko.version>1.2.1</pekko.version>
-    <pekko.projection.version>1.0.0</pekko.projection.version>
     <!-- ConsumerIT runs this Maven again. -->
     <test.module.args>
       -Dactd.version=${project.version}
@@ -35,13 +32,25 @@
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-query_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-protobuf-v3_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-projection-eventsourced_${scala.binary.version}</artifactId><version>${pekko.projection.version}</version></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-projection-jdbc_${scala.binary.version}</artifactId><version>${pekko.projection.version}</version></dependency>
-    <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>2.3.232</version></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-serialization-jackson_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-management-cluster-http_${scala.binary.version}</artifactId></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The script run-auctions reads this file. -->
+            <phase>package</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration><includeScope>runtime</includeScope><outputFile>${project.build.directory}/classpath</outputFile></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>

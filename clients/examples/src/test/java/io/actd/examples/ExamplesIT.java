@@ -1,7 +1,6 @@
 package io.actd.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.client.Store;
@@ -20,7 +19,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Runs each example as a process, as a user would. */
 @ActdTest
@@ -111,40 +109,5 @@ class ExamplesIT {
             process.awaitExit();
             assertTrue(process.hasPrinted("wrote the report"), process.lines::toString);
         }
-    }
-
-    @Test
-    @Tag("slow")
-    void salesProjectionKilled_countsEachSaleOnce(ActdCluster cluster, @TempDir Path dir) throws Exception {
-        var database = "jdbc:h2:" + dir.resolve("sales") + ";WRITE_DELAY=0";
-        var first = run(SalesProjection.class, cluster.endpoints(), database, "apple", "pear", "apple");
-        first.await("apple: 2 sold");
-        first.process.destroyForcibly().waitFor();
-
-        var second = run(SalesProjection.class, cluster.endpoints(), database, "apple", "plum");
-        second.await("plum: 1 sold");
-        second.process.destroyForcibly().waitFor();
-        assertTrue(second.hasPrinted("apple: 3 sold"), second.lines::toString);
-        assertFalse(second.hasPrinted("apple: 4") || second.hasPrinted("pear"), second.lines::toString);
-    }
-
-    @Test
-    @Tag("slow")
-    void singletonNodeKilled_anotherNodeRunsAuditor(ActdCluster cluster) throws Exception {
-        var nodes = new ArrayList<ExampleProcess>();
-        for (int i = 0; i < 3; i++) nodes.add(run(ClusterNode.class, cluster.endpoints()));
-        for (var node : nodes) node.await("this node is in the cluster");
-        for (int i = 0; i < 10; i++) {
-            var account = "account-" + i + " is here";
-            while (nodes.stream().noneMatch(node -> node.hasPrinted(account))) LockSupport.parkNanos(1_000_000);
-        }
-        while (nodes.stream().noneMatch(node -> node.hasPrinted("the auditor"))) LockSupport.parkNanos(1_000_000);
-        var home = nodes.stream().filter(node -> node.hasPrinted("the auditor")).toList();
-        assertEquals(1, home.size());
-        home.getFirst().process.destroyForcibly();
-        nodes.remove(home.getFirst());
-        while (nodes.stream().noneMatch(node -> node.hasPrinted("the auditor"))) LockSupport.parkNanos(1_000_000);
-        assertEquals(
-                1, nodes.stream().filter(node -> node.hasPrinted("the auditor")).count());
     }
 }

@@ -106,15 +106,16 @@ class SupportedVersionsIT {
                 "class OtherTest { @org.junit.jupiter.api.Test void passes() {} }");
 
         projects.create("bank", take(blocks(PEKKO_TUTORIAL, "xml"), "actd-pekko"));
-        projects.write(
-                "bank" + MAIN,
-                take(blocks(PEKKO_TUTORIAL, "java"), "class Bank").replace("class Bank", "class Main"));
+        projects.write("bank" + MAIN, """
+                import org.apache.pekko.actor.typed.ActorSystem;
+                import org.apache.pekko.actor.typed.javadsl.Behaviors;
+                public class Main {
+                    public static void main(String[] args) { ActorSystem.create(Behaviors.empty(), "bank"); }
+                }
+                """);
         projects.write(
                 "bank/src/main/resources/application.conf",
                 take(blocks(PEKKO_TUTORIAL, "hocon"), "endpoints").replace("127.0.0.1:2379", nowhere));
-        projects.write(
-                "bank/src/main/resources/simplelogger.properties",
-                take(blocks(PEKKO_TUTORIAL, "properties"), "LogLevel"));
     }
 
     @AfterAll

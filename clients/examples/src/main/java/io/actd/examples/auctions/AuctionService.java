@@ -1,0 +1,48 @@
+package io.actd.examples.auctions;
+
+import com.typesafe.config.ConfigFactory;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ShardedDaemonProcess;
+import org.apache.pekko.cluster.typed.ClusterSingleton;
+import org.apache.pekko.cluster.typed.SingletonActor;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.management.javadsl.PekkoManagement;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One node of the service. It needs no code to join the cluster: see {@code auctions.conf}. */
+public final class AuctionService {
+    /** This initializes logging before Pekko's threads use it. */
+    private static final Logger LOG = LoggerFactory.getLogger(AuctionService.class);
+
+    private AuctionService() {}
+
+    /** Starts the node. The environment variables {@code ACTD_ENDPOINTS} and {@code HTTP_PORT} configure it. */
+    public static void main(String[] args) {
+        var config = ConfigFactory.load("auctions");
+        var system = ActorSystem.create(Behaviors.empty(), "auctions", config);
+
+        var sharding = ClusterSharding.get(system);
+        sharding.init(Entity.of(Auction.TYPE, Auction::create));
+        ShardedDaemonProcess.get(system)
+                .init(Void.class, "results", Auction.TAGS.size(), i -> Results.create(system, Auction.TAGS.get(i)));
+        ClusterSingleton.get(system)
+                .init(SingletonActor.of(Janitor.create(), "janitor").withProps(DispatcherSelector.blocking()));
+
+        int port = config.getInt("auctions.http-port");
+        Http.get(system)
+                .newServerAt("127.0.0.1", port)
+                .bind(new AuctionRoutes(sharding)
+                        .routes()
+                        .orElse(PekkoManagement.get(system).getRoutes()))
+                .exceptionally(failure -> {
+                    LOG.error("cannot listen on port {}", port, failure);
+                    system.terminate();
+                    return null;
+                });
+    }
+}
