@@ -3,7 +3,6 @@ package io.actd.pekko.persistence;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import io.actd.client.AsyncStore;
-import io.actd.client.Condition;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
@@ -36,6 +35,7 @@ public final class ActdJournal extends AsyncWriteJournal {
     private final JournalKeys keys;
     private final EventReader reader;
     private final EventDeleter deleter;
+    private final GroupCommit commits;
     private final SequenceGaps gaps = new SequenceGaps();
 
     /** A restarted actor must recover the events that its predecessor is still writing. */
@@ -50,6 +50,7 @@ public final class ActdJournal extends AsyncWriteJournal {
         this.keys = new JournalKeys(shared.prefix());
         this.reader = new EventReader(store, keys, serialization);
         this.deleter = new EventDeleter(store, keys);
+        this.commits = new GroupCommit(store, keys);
     }
 
     @Override
@@ -83,12 +84,7 @@ public final class ActdJournal extends AsyncWriteJournal {
     }
 
     private CompletionStage<@Nullable Void> write(EventBatch batch) {
-        var txn = batch.txn(keys);
-        return store.when(txn.conditions().toArray(Condition[]::new))
-                .then(txn.then().toArray(Op[]::new))
-                .idempotent()
-                .commit()
-                .thenCompose(done -> done.succeeded() ? completedStage(null) : onConflict(batch));
+        return commits.commit(batch).thenCompose(succeeded -> succeeded ? completedStage(null) : onConflict(batch));
     }
 
     private CompletionStage<@Nullable Void> onConflict(EventBatch batch) {

@@ -158,7 +158,7 @@ public final class ActdReadJournal
                     for (var event : events) {
                         int position = Collections.binarySearch(entry.sequences(), event.sequenceNr());
                         if (position < 0) continue;
-                        long offset = TagOffset.of(revision, position);
+                        long offset = TagOffset.of(revision, entry.position() + position);
                         if (offset > after) envelopes.addAll(envelopes(event, offset));
                     }
                     return envelopes;

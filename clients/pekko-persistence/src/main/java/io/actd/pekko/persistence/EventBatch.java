@@ -22,8 +22,10 @@ final class EventBatch {
     /** The default of {@code --max-request-bytes} is 1.5 MiB. */
     static final int MAX_BYTES = 1 << 20;
 
-    /** Three operations are needed for the highest sequence number, the list of tags and the ID. */
-    private static final int MAX_WRITES_AND_TAGS = MAX_OPS - 3;
+    /** The puts of the highest sequence number, the list of tags and the ID. */
+    private static final int OTHER_OPS = 3;
+
+    private static final int MAX_WRITES_AND_TAGS = MAX_OPS - OTHER_OPS;
 
     private static final int MAX_BYTES_PER_SEQUENCE = 20;
 
@@ -75,6 +77,7 @@ final class EventBatch {
     }
 
     private final String id;
+    private final Bytes sortKey;
     private final long previous;
     private final List<Write> writes = new ArrayList<>();
     private final Map<String, List<Long>> tags = new TreeMap<>();
@@ -82,6 +85,7 @@ final class EventBatch {
 
     private EventBatch(String id, long previous) {
         this.id = id;
+        this.sortKey = Bytes.of(id + JournalKeys.SEPARATOR);
         this.previous = previous;
     }
 
@@ -121,12 +125,31 @@ final class EventBatch {
         return previous;
     }
 
+    /** Orders batches like their entries in the index of a tag. */
+    Bytes sortKey() {
+        return sortKey;
+    }
+
+    /** The most operations that the transaction can have. */
+    int ops() {
+        return writes.size() + tags.size() + OTHER_OPS;
+    }
+
+    /** The approximate size of the transaction. */
+    long bytes() {
+        return bytes + (long) ops() * sortKey.length();
+    }
+
     Write lastWrite() {
         return writes.get(writes.size() - 1);
     }
 
-    /** Writes the batch if it continues the stored events. A new entity also requires that no tags of a deleted one remain. */
-    Op.Txn txn(JournalKeys keys) {
+    /**
+     * Writes the batch if it continues the stored events. A new entity also requires that no tags of a deleted one remain.
+     *
+     * @param positions for each tag, the number of events that precede this batch in its revision; updated
+     */
+    Op.Txn txn(JournalKeys keys, Map<String, Integer> positions) {
         var highest = keys.highest(id);
         List<Condition> conditions = previous == 0
                 ? List.of(highest.isAbsent(), keys.tagsOf(id).all().isAbsent())
@@ -135,7 +158,10 @@ final class EventBatch {
         var puts = new ArrayList<Op>();
         for (var write : writes) puts.add(Op.put(keys.events(id).at(write.last), write.value));
         puts.add(Op.put(highest.from(), Bytes.of(JournalKeys.hex(last))));
-        tags.forEach((tag, sequences) -> puts.add(new TagEntry(id, last, sequences).put(keys, tag)));
+        tags.forEach((tag, sequences) -> {
+            int end = positions.merge(tag, sequences.size(), Integer::sum);
+            puts.add(new TagEntry(id, last, end - sequences.size(), sequences).put(keys, tag));
+        });
         if (!tags.isEmpty())
             puts.add(Op.put(keys.tagsOf(id).at(last), Bytes.of(String.join(JournalKeys.SEPARATOR, tags.keySet()))));
         if (previous == 0) puts.add(Op.put(keys.idIndex().concat(id), Bytes.EMPTY));

@@ -13,11 +13,23 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** Reads the events of a persistence ID, for recovery and for queries. Deleted events are left out. */
 record EventReader(AsyncStore store, JournalKeys keys, Serialization serialization) {
-    private static final int WRITES_PER_PAGE = 100;
+    private static final int FIRST_PAGE_WRITES = 100;
+    private static final int MAX_PAGE_WRITES = 500;
 
-    /** A range of sequence numbers; both bounds are inclusive. */
-    record Range(long from, long to) {
+    /** Later pages aim at this size, on the assumption that the writes are as large as those of the page before. */
+    private static final int PAGE_BYTES = 1 << 20;
+
+    /**
+     * A range of sequence numbers; both bounds are inclusive.
+     *
+     * @param pageWrites how many atomic writes to read at once
+     */
+    record Range(long from, long to, long pageWrites) {
         static final Range EMPTY = new Range(1, 0);
+
+        Range(long from, long to) {
+            this(from, to, FIRST_PAGE_WRITES);
+        }
 
         boolean isEmpty() {
             return from > to;
@@ -31,7 +43,7 @@ record EventReader(AsyncStore store, JournalKeys keys, Serialization serializati
     CompletionStage<Page> page(String id, Range range, Condition... conditions) {
         // A write's key ends in its last sequence number, which may lie beyond the range. Each write has an event.
         long from = Math.max(1, range.from);
-        long limit = Math.max(1, Math.min(range.to - from + 1, WRITES_PER_PAGE));
+        long limit = Math.max(1, Math.min(range.to - from + 1, range.pageWrites));
         return read(
                 id, range, Op.get(keys.events(id).between(from, Long.MAX_VALUE)).limit(limit), conditions);
     }
@@ -54,16 +66,21 @@ record EventReader(AsyncStore store, JournalKeys keys, Serialization serializati
                     var writes = found.getResult(1);
                     var events = new ArrayList<PersistentRepr>();
                     long next = from;
+                    long bytes = 1;
                     for (var stored : writes.keyValues()) {
                         var write = serialization
                                 .deserialize(stored.value().toByteArray(), AtomicWrite.class)
                                 .get();
                         for (var event : CollectionConverters.asJava(write.payload()))
                             if (event.sequenceNr() >= from && event.sequenceNr() <= range.to) events.add(event);
+                        bytes += stored.value().length();
                         next = write.highestSequenceNr() + 1;
                         if (next > range.to) break;
                     }
-                    return new Page(events, writes.hasMore() ? new Range(next, range.to) : Range.EMPTY);
+                    long pageWrites = Math.min(
+                            MAX_PAGE_WRITES,
+                            PAGE_BYTES * (long) writes.keyValues().size() / bytes);
+                    return new Page(events, writes.hasMore() ? new Range(next, range.to, pageWrites) : Range.EMPTY);
                 });
     }
 }

@@ -5,6 +5,7 @@ import io.actd.client.Condition;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Result;
+import java.util.HexFormat;
 
 /** The keys of the journal and the snapshot store, as listed in the package's documentation. */
 record JournalKeys(String prefix) {
@@ -12,7 +13,7 @@ record JournalKeys(String prefix) {
 
     /** Formats a sequence number as 16 hex digits, so that keys and values sort numerically. */
     static String hex(long sequence) {
-        return "%016x".formatted(sequence);
+        return HexFormat.of().toHexDigits(sequence);
     }
 
     /** The sequence number in a value. */

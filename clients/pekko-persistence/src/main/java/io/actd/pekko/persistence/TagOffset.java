@@ -1,7 +1,7 @@
 package io.actd.pekko.persistence;
 
 /**
- * The offset of a tagged event: its revision, followed by six decimal digits for its position in the {@link TagEntry}.
+ * The offset of a tagged event: its revision, followed by six decimal digits for its position in that revision.
  * The revision alone is not enough: a reader that stops after the first event of a {@code persistAll} would either skip
  * the others or see the first one again.
  */

@@ -9,7 +9,7 @@
  * PREFIX journal/ID␀deleted      events up to this one are deleted
  * PREFIX journal/ID␀event/N      one atomic write, named by its last sequence number
  * PREFIX journal/ID␀tags/N       the tags of one transaction, named by its last sequence number
- * PREFIX journal-tag/TAG␀ID␀N    the sequence numbers in that transaction that have the tag
+ * PREFIX journal-tag/TAG␀ID␀N    the sequence numbers in that transaction that have the tag, and the position of the first
  * PREFIX journal-id/ID           written with the first event
  * PREFIX snapshot/ID␀N           one snapshot
  * </pre>

@@ -88,9 +88,9 @@ class JournalIT {
     @Tag("slow")
     void replayOverSeveralPages_returnsAllEvents() throws Exception {
         var ledger = Ledger.of(system, "long");
-        var events = IntStream.range(0, 500).mapToObj(i -> "e" + i).toList();
+        var events = IntStream.range(0, 700).mapToObj(i -> "e" + i).toList();
         for (var event : events) Ledger.write(ledger, event);
-        assertEquals(500L, Ledger.<Long>ask(ledger, Ledger.Ask.SEQUENCE));
+        assertEquals(700L, Ledger.<Long>ask(ledger, Ledger.Ask.SEQUENCE));
         Ledger.stop(system, ledger);
         assertEquals(events, replayed("long", Recovery.create()));
     }

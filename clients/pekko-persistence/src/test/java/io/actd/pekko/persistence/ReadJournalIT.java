@@ -285,6 +285,64 @@ class ReadJournalIT {
         assertEquals(List.of("e200"), byTag("t200"));
     }
 
+    /** Writes one event with the tag "t" for each ID, all at once. Returns the IDs whose writes succeeded. */
+    private List<String> sendConcurrently(List<String> ids, long sequence) {
+        var replies = ids.stream()
+                .map(id -> send(List.of(event(id, sequence, tagged(id, "t")))))
+                .toList();
+        return IntStream.range(0, ids.size())
+                .filter(i -> !(replies.get(i).join() instanceof JournalProtocol.WriteMessagesFailed))
+                .mapToObj(ids::get)
+                .toList();
+    }
+
+    private static List<String> ids(int count) {
+        return IntStream.range(0, count).mapToObj(i -> "p" + (count - i)).toList();
+    }
+
+    @Test
+    void concurrentWrites_shareRevisionsAndKeepAscendingOffsets() {
+        send(List.of(event("first", 1, tagged("first", "t")))).join();
+        var live = queries.eventsByTag("t", Offset.noOffset()).runWith(Sink.queue(), system);
+        var first = next(live).orElseThrow().offset();
+        assertEquals(ids(400), sendConcurrently(ids(400), 1));
+
+        var envelopes = all(queries.currentEventsByTag("t", first));
+        for (var envelope : envelopes) assertEquals(Optional.of(envelope), next(live));
+        var offsets = envelopes.stream()
+                .map(envelope -> KeyFeed.value(envelope.offset()))
+                .toList();
+        assertEquals(400, offsets.size());
+        assertEquals(offsets.stream().distinct().sorted().toList(), offsets);
+
+        // Deleting an entity must not move the offsets of the others in its revision.
+        int second = IntStream.range(0, 400)
+                .filter(i -> offsets.get(i) % TagOffset.POSITIONS_PER_REVISION == 1)
+                .findFirst()
+                .orElseThrow();
+        var deleted = envelopes.get(second - 1);
+        new EventSourcedCleanup(system)
+                .deleteAll(deleted.persistenceId())
+                .toCompletableFuture()
+                .join();
+        assertEquals(envelopes.subList(second, 400), all(queries.currentEventsByTag("t", deleted.offset())));
+    }
+
+    @Test
+    void conflictAmongConcurrentWrites_failsOnlyThatWrite() {
+        send(List.of(event("p50", 1, "earlier"))).join();
+        var others = ids(100).stream().filter(id -> !id.equals("p50")).toList();
+        assertEquals(others, sendConcurrently(ids(100), 1));
+        assertEquals(Set.copyOf(others), Set.copyOf(byTag("t")));
+    }
+
+    @Test
+    void quotaOfOneIdAmongConcurrentWrites_failsOnlyThatWrite() {
+        store.setQuota(ActdStore.get(system).prefix() + "journal/p50\0", 1, 0);
+        var others = ids(100).stream().filter(id -> !id.equals("p50")).toList();
+        assertEquals(others, sendConcurrently(ids(100), 1));
+    }
+
     @Test
     void envelope_hasMetadataAndTimestamp() {
         send(List.of(event("p", 1, tagged("a", "t")).withMetadata("replica-1"))).join();
