@@ -11,8 +11,8 @@ import org.apache.pekko.actor.Extension;
  * <ul>
  *   <li>An unsupported version of Pekko causes an {@link IllegalStateException}. Otherwise a linkage error would stop the
  *     application later: in Pekko 2, the methods of journals and snapshot stores have other return types.
- *   <li>An invalid setting causes a {@link com.typesafe.config.ConfigException}. Otherwise the first plugin to need the store
- *     would fail inside an actor, and Pekko would blame that plugin, for example with "Invalid lease configuration".
+ *   <li>An invalid setting causes a {@link com.typesafe.config.ConfigException}. Otherwise it would be noticed only
+ *     when the first plugin needs the store, and would fail only the actor of that plugin.
  * </ul>
  */
 public final class StartupCheck extends AbstractExtensionId<Extension> {
