@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 
 /**
  * A member embedded in an application. Several may run in one JVM.
@@ -44,6 +45,9 @@ public final class Actd implements AutoCloseable {
         }
     }
 
+    /** Pekko has no exception type for mixed versions. Its message names the highest one. */
+    private static final Pattern MIXED_VERSIONS = Pattern.compile("using version (\\S+) of Apache Pekko, but");
+
     private final Node node;
     private final AtomicReference<Termination> cause;
     private final CompletableFuture<Termination> termination = new CompletableFuture<>();
@@ -60,13 +64,25 @@ public final class Actd implements AutoCloseable {
      * @param flags the flags of {@code bin/actd --help-all}, without leading dashes; omitted flags have their defaults.
      *     Port 0 in a client URL picks a free port. Logging flags and {@code warm-up-duration} have no effect
      * @throws IllegalArgumentException if a flag is unknown or its value is invalid
-     * @throws StartupException if the member cannot be started; nothing is left running
+     * @throws StartupException if the member cannot be started, for example because the modules of Pekko have different
+     *     versions; nothing is left running
      */
     public static Actd start(Map<String, String> flags) throws StartupException {
         var cause = new AtomicReference<>(new Termination(Termination.Kind.STOPPED, "closed"));
         HostProcess host = (exit, reason) -> cause.set(
                 new Termination(exit == NodeExit.REMOVED ? Termination.Kind.REMOVED : Termination.Kind.FAILED, reason));
-        return new Actd(Node.start(NodeConfig.parse(flags), new Failpoints(), host), cause);
+        try {
+            return new Actd(Node.start(NodeConfig.parse(flags), new Failpoints(), host), cause);
+        } catch (IllegalStateException e) {
+            var mixed = MIXED_VERSIONS.matcher(String.valueOf(e.getMessage()));
+            if (!mixed.find()) throw e;
+            throw new StartupException("""
+                    the class path has modules of Apache Pekko in different versions, and the member shares them with the application. \
+                    Give all modules one version. With Maven, add this to <dependencyManagement><dependencies>:
+                    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-bom_2.13</artifactId><version>%s</version>\
+                    <type>pom</type><scope>import</scope></dependency>
+                    In tests, actd-junit5 runs members beside any version of Pekko.""".formatted(mixed.group(1)), e);
+        }
     }
 
     /** Returns the client URLs with the ports that were bound, e.g. {@code http://127.0.0.1:2379}. */

@@ -46,12 +46,40 @@ class ConsumerIT {
         var embedded = take(examples, "Actd.start").replace("Map.of(", "flags(");
         projects.write("embedded" + MAIN, template("Embedded", embedded));
 
-        projects.create("application", node + dependency("org.slf4j", "slf4j-simple", "2.0.17"));
+        var newerPekko = dependency("org.apache.pekko", "pekko-cluster-typed_2.13", "1.7.1");
+        projects.create("mixed", node + newerPekko);
+        projects.write(
+                "mixed" + MAIN,
+                template(
+                        "Embedded",
+                        "try {" + embedded
+                                + "} catch (io.actd.node.server.StartupException e) { System.out.println(e.getMessage()); }"));
+
+        // Without the BOM, this library would give the application mixed versions.
+        projects.create("library", newerPekko);
+        projects.write("library/src/main/java/Library.java", "class Library {}");
+        projects.create(
+                "application",
+                dependency("example", "library", "1") + node + dependency("org.slf4j", "slf4j-simple", "2.0.17"));
+        projects.addToPom("application", take(xml, "pekko-bom"));
         projects.write("application" + MAIN, template("Embedded", embedded));
         projects.write("application/src/main/resources/application.conf", "pekko.actor.provider = ${not.resolvable}");
 
-        projects.create("junit5", take(xml, "actd-junit5"));
-        projects.write("junit5/src/test/java/OrdersTest.java", template("Junit5", take(examples, "@ActdTest")));
+        var junit5 = take(xml, "actd-junit5");
+        projects.create("junit5", junit5);
+        projects.create("orders", junit5 + newerPekko);
+        projects.write("orders/src/test/java/OrdersTest.java", template("Junit5", take(examples, "@ActdTest")));
+        projects.write("orders/src/test/java/PekkoTest.java", """
+                @io.actd.junit5.ActdTest
+                class PekkoTest {
+                    @org.junit.jupiter.api.Test
+                    void startsBesideAMember() {
+                        var system = org.apache.pekko.actor.ActorSystem.create();
+                        org.junit.jupiter.api.Assertions.assertEquals("1.7.1", system.settings().ConfigVersion());
+                        system.terminate();
+                    }
+                }
+                """);
 
         projects.create("client", take(xml, "actd-client"));
         var needsCertificates = "if (false) {" + take(examples, "Tls.trusting") + "}";
@@ -106,6 +134,12 @@ class ConsumerIT {
     }
 
     @Test
+    void embeddedBesideAnotherPekkoVersion_failsWithTheRemedyAndExits() throws Exception {
+        var output = projects.runMain("mixed", "-Dport=" + Ports.free());
+        assertTrue(output.contains("<artifactId>pekko-bom_2.13</artifactId><version>1.7.1</version>"), output);
+    }
+
+    @Test
     void clientExamples_writeWhatTheySay(ActdCluster cluster, Store store) throws Exception {
         var output = projects.runMain("client", "-Dendpoints=" + cluster.endpoints());
         assertTrue(output.contains("greeting = hello"), output);
@@ -115,8 +149,8 @@ class ConsumerIT {
     }
 
     @Test
-    void junit5Example_passes() {
-        assertTrue(mavenOutput.contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0"), mavenOutput);
+    void junit5ExampleBesideAnotherPekkoVersion_passes() {
+        assertTrue(mavenOutput.contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0"), mavenOutput);
     }
 
     @Test

@@ -51,6 +51,12 @@ final class MavenProjects {
         Files.writeString(pom, Files.readString(pom).replace("<properties>", "<properties>" + element));
     }
 
+    /** @param element a child of {@code <project>}, such as {@code <dependencyManagement>} */
+    void addToPom(String name, String element) throws IOException {
+        var pom = dir.resolve(name).resolve("pom.xml");
+        Files.writeString(pom, Files.readString(pom).replace("</project>", element + "</project>"));
+    }
+
     private static String pom(String name, String content) {
         return """
                 <project>
