@@ -40,6 +40,8 @@ class ActorFailureTest {
             ok(member.grant(7, 60));
             TestCluster.await("failures", () -> {
                 ok(member.put("k", "before"));
+                // An idle forwarder gets no messages. The request is lost if an actor fails on it.
+                var unused = member.keepAliveLater(7);
                 return failures.get() > FAILURES;
             });
 
