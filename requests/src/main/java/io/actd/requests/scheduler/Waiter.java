@@ -28,10 +28,14 @@ final class Waiter {
         return clock.nanoTime() - sinceNanos;
     }
 
-    /** Returns whether the client has gone or its deadline has passed. Without a deadline it waits for {@code maxNanos}. */
+    /**
+     * Returns whether the client has gone, or has less than a tenth of its time left. A task that starts so late would use the resource and
+     * still miss its deadline. Without a deadline it waits for {@code maxNanos}.
+     */
     boolean isExpired(long maxNanos) {
         long remaining = requester.remainingNanos();
-        return requester.isAbandoned() || (remaining == Long.MAX_VALUE ? waitedNanos() > maxNanos : remaining <= 0);
+        long waited = waitedNanos();
+        return requester.isAbandoned() || (remaining == Long.MAX_VALUE ? waited > maxNanos : remaining <= waited / 9);
     }
 
     void start() {

@@ -1,5 +1,6 @@
 package io.actd.requests.scheduler;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.junit.jupiter.api.Assertions.*;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -86,6 +87,27 @@ class FairSemaphoreTest {
         var rejection = (OverloadException) acquire("a", 5, true).exceptionNow();
         assertEquals(Duration.ofSeconds(2), rejection.retryAfter());
         assertFalse(acquire("b", 5, true).isDone());
+    }
+
+    /** The resource serves one task every 10 ms, and a response takes another 50 ms. */
+    @Test
+    void tenTimesTheCapacity_tasksStartInTimeAndMostOthersAreRejectedAtOnce() {
+        var inTime = new AtomicInteger();
+        int rejectedAtOnce = 0;
+        for (int millis = -10_000; millis < 10_000; millis++) {
+            if (millis == 0) {
+                inTime.set(0);
+                rejectedAtOnce = 0;
+            }
+            long latestStart = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(950);
+            var turn = acquire("a", 1, true);
+            if (turn.isCompletedExceptionally()) rejectedAtOnce++;
+            turn.thenRun(() -> inTime.addAndGet(clock.nanoTime() <= latestStart ? 1 : 0));
+            clock.advance(Duration.ofMillis(1));
+            if (millis % 10 == 0) semaphore.release(1);
+        }
+        assertEquals(1000, inTime.get());
+        assertTrue(rejectedAtOnce > 6000, rejectedAtOnce + " of 9000");
     }
 
     @Test
