@@ -99,6 +99,7 @@ class ActorFailureTest {
 
             now.set(true);
             cluster.member(2).put("k", "meanwhile"); // gives all members work; the failing member may be the leader
+            api.keepAlive(7, outcome -> {}); // and the forwarder, which has no part in a Put
             assertEquals(ExitReason.FAILED, awaitResult(api.whenExited().toCompletableFuture()));
             var reason = reasons(Objects.requireNonNull(api.failure()));
             assertTrue(reason.contains("failpoint actor-" + actor + " reached"), reason);
