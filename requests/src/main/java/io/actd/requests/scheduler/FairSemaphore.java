@@ -79,7 +79,8 @@ public final class FairSemaphore {
         synchronized (this) {
             var ahead = waiters.itemsOf(flow);
             long expectedNanos = expectedWaitNanos(ahead);
-            // Under lasting overload every request waits for as long as this check allows, so it must leave time to execute.
+            // Under lasting overload every request waits for as long as this check allows, so it must leave time to
+            // execute.
             if (rejectable && expectedNanos > 0 && expectedNanos > requester.remainingNanos() / 4 * 3)
                 return CompletableFuture.failedFuture(new OverloadException(expectedNanos));
             waiters.add(flow, cost, new Entry(waiter, permits, rejectable, ahead.size()));
