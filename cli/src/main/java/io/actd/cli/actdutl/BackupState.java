@@ -42,7 +42,7 @@ public final class BackupState implements Closeable {
             replayer = new LogReplayer(point.series(), point.snapshot(), store);
             resources.register(replayer::close);
             replayer.replayWrittenBy(point, afterRevision -> true);
-        } catch (IOException | RuntimeException e) {
+        } catch (Throwable e) { // also an OutOfMemoryError, after which actdctl exits without running shutdown hooks
             resources.close();
             throw e;
         }
