@@ -19,6 +19,7 @@ import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.restore.StoreBuilder;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +104,7 @@ final class LogReplayer implements AutoCloseable {
                 var command = entry.type() == Entry.Type.NORMAL
                         ? CommandPayload.decode(entry.payload())
                         : InternalRaftRequest.getDefaultInstance();
-                if (revision >= target.revision() && !target.includes(command.getUnixMillis())) break;
+                if (revision >= target.revision() && !target.includes(writtenMillis(command))) break;
                 // Compactions must be applied, because they bound the store and can make later commands fail.
                 if (revision > readRevision
                         && (command.hasCompaction() || revision - readRevision >= EXACT_REVISIONS)) {
@@ -115,6 +116,14 @@ final class LogReplayer implements AutoCloseable {
         }
         finish(target);
         if (state.appliedRevision() > readRevision) reader.readAfter(readRevision);
+    }
+
+    /** A write has no time while the cluster has a member that runs etcd, so it gets the time at which it was saved. */
+    private long writtenMillis(InternalRaftRequest command) {
+        boolean isWrite = command.hasPut() || command.hasDeleteRange() || command.hasTxn() || command.hasLeaseRevoke();
+        return isWrite && command.getUnixMillis() == 0
+                ? Objects.requireNonNull(changes).millis()
+                : command.getUnixMillis();
     }
 
     /** Reads records until the page has the next entry. Returns false if no further entry can have been written by the target. */

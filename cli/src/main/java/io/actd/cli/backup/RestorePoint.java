@@ -66,12 +66,16 @@ public record RestorePoint(
     public static RestorePoint of(Backup backup, @Nullable PointInTime pointInTime, @Nullable String seriesName)
             throws IOException {
         var all = seriesName == null ? backup.series() : List.of(named(backup, seriesName));
+        if (all.isEmpty()) {
+            throw CommandException.error(
+                    "there is no backup in \"" + backup + "\": pass the location that \"backup run\" writes to");
+        }
         var found =
                 switch (pointInTime) {
                     case null -> last(all);
                     case PointInTime.Revision wanted -> at(all, wanted.revision());
                     case PointInTime.Time wanted -> {
-                        var series = seriesAt(backup, all, wanted.time());
+                        var series = seriesAt(all, wanted.time());
                         yield within(series, revisionAt(series, wanted.time()), wanted.time());
                     }
                 };
@@ -133,11 +137,13 @@ public record RestorePoint(
         return restorable ? new RestorePoint(series, snapshot, revision, time) : null;
     }
 
-    private static BackupSeries seriesAt(Backup backup, List<BackupSeries> all, Instant time) {
+    private static BackupSeries seriesAt(List<BackupSeries> all, Instant time) {
         return all.stream()
                 .filter(series -> !series.startTime().isAfter(time))
                 .reduce((a, b) -> b)
-                .orElseThrow(() -> CommandException.error(backup + " begins after " + PointInTime.text(time)));
+                .orElseThrow(() -> CommandException.error("the backup begins at "
+                        + PointInTime.text(all.getFirst().startTime()) + ", and does not cover "
+                        + PointInTime.text(time)));
     }
 
     private static boolean beginsAfter(BackupSeries series, ChangeFile file, Instant time) throws IOException {
@@ -168,8 +174,7 @@ public record RestorePoint(
             }
         }
         if (files.size() < series.changes().size()) return revision;
-        throw CommandException.error("the backup does not cover " + PointInTime.text(time) + ": at "
-                + PointInTime.text(Instant.ofEpochMilli(lastMillis)) + ", with revision " + revision + ", it "
-                + "stopped or was interrupted");
+        throw CommandException.error("the backup does not cover " + PointInTime.text(time) + ": series " + series.name()
+                + " ends at " + PointInTime.text(Instant.ofEpochMilli(lastMillis)) + ", with revision " + revision);
     }
 }

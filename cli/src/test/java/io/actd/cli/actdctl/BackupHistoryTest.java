@@ -5,16 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.actd.cli.backup.BackupDirectory;
+import io.actd.cli.backup.ChangeRecord;
 import io.actd.cli.common.CommandException;
+import io.actd.extensions.backup.AppliedLog;
 import io.actd.node.Actd;
+import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ChangesResponse;
+import io.actd.protocol.extension.ReadLogResponse;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -230,13 +236,44 @@ class BackupHistoryTest {
         }
         Files.delete(lost);
 
-        assertFails("undo g/ -y --to 1d" + saved(), "begins after");
+        assertFails("undo g/ -y --to 1d" + saved(), "the backup begins at");
         assertFails("undo g/ -y --to 0s" + saved(), "the backup does not cover");
         assertFails("undo g/ -y --to " + times[1] + saved(), "are missing");
         assertFails("changes g/" + saved(), "are missing");
         assertFails("changes g/ --from " + times[2] + " --to " + times[0] + saved(), "ends before it begins");
         assertEquals("g/k\n2\n", run("get g/k"));
         assertEquals("g/k\n0\n", run("get g/k --at " + times[0] + saved()));
+    }
+
+    /** Log entries have no time while the cluster has a member that runs etcd. */
+    @Test
+    void writesWithoutATime_haveTheTimeAtWhichTheyWereSaved() throws Exception {
+        var backup = record(Duration.ZERO);
+        try (backup) {
+            backup.awaitSaved();
+        }
+        var start = Instant.now().plusSeconds(10);
+        try (var saved = backup.series().readLast();
+                var file = BackupDirectory.createChangeFile(backup.series(), start, saved.revision() + 1)) {
+            for (int i = 0; i < 3; i++) {
+                var put = InternalRaftRequest.newBuilder();
+                put.getPutBuilder().setKey(ByteString.copyFromUtf8("t/k")).setValue(ByteString.copyFromUtf8("v" + i));
+                var page = ReadLogResponse.newBuilder()
+                        .setAfterIndex(AppliedLog.lastIndex(saved.lastLogPage()) + i)
+                        .setAppliedRevision(saved.revision() + i + 1);
+                page.addEntriesBuilder().setTerm(100).setPayload(put.build().toByteString());
+                file.append(new ChangeRecord(start.plusSeconds(2 * i).toEpochMilli(), page.build()));
+            }
+            file.finish(start.plusSeconds(6).toEpochMilli());
+        }
+
+        assertEquals("t/k\nv0\n", run("get t/k --at " + start.plusSeconds(1) + saved()));
+    }
+
+    @Test
+    void locationWithoutABackup_isAnErrorThatSaysSo() {
+        for (var line : List.of("changes", "diff --from 1h", "diff --from 2"))
+            assertFails(line + " --backup " + directory, "there is no backup in");
     }
 
     @Test
