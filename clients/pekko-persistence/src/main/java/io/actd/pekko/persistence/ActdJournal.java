@@ -130,14 +130,30 @@ public final class ActdJournal extends AsyncWriteJournal {
     @Override
     public Future<@Nullable Void> doAsyncReplayMessages(
             String id, long from, long to, long max, Consumer<PersistentRepr> replay) {
-        return FutureConverters.asScala(replay(id, new Range(from, to), max, replay));
+        return FutureConverters.asScala(replay(id, 0, new Range(from, to), max, replay));
     }
 
-    private CompletionStage<@Nullable Void> replay(String id, Range range, long max, Consumer<PersistentRepr> replay) {
+    /**
+     * Fails if the entity is deleted for good meanwhile. Pekko ends the range at the highest sequence number.
+     *
+     * @param created the create revision of the entity's highest sequence number; 0 for the first page
+     */
+    private CompletionStage<@Nullable Void> replay(
+            String id, long created, Range range, long max, Consumer<PersistentRepr> replay) {
         if (range.isEmpty() || max <= 0) return completedStage(null);
         return reader.page(id, range).thenCompose(page -> {
+            var highest = page.highest()
+                    .filter(stored -> created == 0
+                            ? JournalKeys.sequence(stored) >= range.to()
+                            : stored.createRevision() == created)
+                    .orElseThrow(() -> new ConcurrentModificationException(id + " was deleted during its recovery"));
             page.events().stream().limit(max).forEach(replay);
-            return replay(id, page.rest(), max - page.events().size(), replay);
+            return replay(
+                    id,
+                    highest.createRevision(),
+                    page.rest(),
+                    max - page.events().size(),
+                    replay);
         });
     }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -160,13 +161,20 @@ public final class ActdProjection {
                 .map(deleted -> {
                     throw new ConcurrentModificationException("the offset in " + key + " was reset");
                 });
+        // A failure would discard the waiting envelopes, so it takes effect after they are committed.
+        var sourceEnd = new AtomicReference<>(Source.<Done>empty());
         return Source.completionStageSource(source.source(() -> CompletableFuture.completedFuture(offset)))
+                .onErrorComplete(failure -> {
+                    sourceEnd.set(Source.failed(failure));
+                    return true;
+                })
                 .batch(MAX_BATCH_SIZE, first -> new ArrayList<>(List.of(first)), (batch, next) -> {
                     batch.add(next);
                     return batch;
                 })
                 .mapAsync(1, batch -> CompletableFuture.runAsync(() -> writer.write(batch), blocking)
                         .thenApply(written -> Done.getInstance()))
+                .concatLazy(Source.lazySource(sourceEnd::get))
                 .merge(failureOnReset);
     }
 }

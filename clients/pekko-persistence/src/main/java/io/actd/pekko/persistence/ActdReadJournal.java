@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import io.actd.client.Condition;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
+import io.actd.client.StoreException;
 import io.actd.pekko.ActdStore;
 import io.actd.pekko.persistence.EventReader.Range;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.japi.Pair;
@@ -40,7 +42,7 @@ import scala.jdk.javaapi.CollectionConverters;
  *
  * <p>A {@code current…} query returns what was written before its stream started. The others continue with a watch.
  * No query returns deleted events, or depends on history that the store has compacted. A stream fails with a
- * {@link io.actd.client.StoreException} if a read fails; restart it from the last offset.
+ * {@link StoreException} if a read fails; restart it from the last offset.
  */
 public final class ActdReadJournal
         implements PersistenceIdsQuery,
@@ -145,23 +147,33 @@ public final class ActdReadJournal
     }
 
     private Source<EventEnvelope, NotUsed> tagged(Source<KeyValue, NotUsed> index, String tag, long after) {
-        return index.mapAsync(PARALLELISM, stored -> load(tag, stored, after)).mapConcat(envelopes -> envelopes);
+        return index.mapAsync(PARALLELISM, stored -> load(tag, stored, after)).mapConcat(Supplier::get);
     }
 
-    private CompletionStage<List<EventEnvelope>> load(String tag, KeyValue stored, long after) {
+    /** The supplier throws if the events are unreadable. A failed stage would overtake the events before them. */
+    private CompletionStage<Supplier<List<EventEnvelope>>> load(String tag, KeyValue stored, long after) {
         var entry = TagEntry.parse(keys, tag, stored);
-        long revision = stored.modRevision();
+        long firstOffset = TagOffset.of(stored.modRevision(), entry.position());
+        long lastOffset = firstOffset + entry.sequences().size() - 1;
+        if (lastOffset <= after) return completedStage(List::of);
         // Once the entry is deleted, its sequence numbers may belong to a new entity with the same ID.
-        return reader.events(entry, Keys.key(stored.key()).hasModRevision(revision))
+        return reader.events(entry, Keys.key(stored.key()).hasModRevision(stored.modRevision()))
                 .thenApply(events -> {
                     var envelopes = new ArrayList<EventEnvelope>();
                     for (var event : events) {
                         int position = Collections.binarySearch(entry.sequences(), event.sequenceNr());
-                        if (position < 0) continue;
-                        long offset = TagOffset.of(revision, entry.position() + position);
-                        if (offset > after) envelopes.addAll(envelopes(event, offset));
+                        long offset = firstOffset + position;
+                        if (position >= 0 && offset > after) envelopes.addAll(envelopes(event, offset));
                     }
                     return envelopes;
+                })
+                .handle((envelopes, failure) -> () -> {
+                    if (failure == null) return envelopes;
+                    if (failure.getCause() instanceof StoreException unavailable) throw unavailable;
+                    throw new IllegalStateException(
+                            "failed to read the events " + entry.sequences() + " of " + entry.id()
+                                    + "; to skip them, continue after the offset " + lastOffset,
+                            failure.getCause());
                 });
     }
 

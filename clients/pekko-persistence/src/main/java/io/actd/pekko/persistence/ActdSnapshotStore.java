@@ -85,7 +85,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
         var value = payload.bytes();
         var key = key(metadata);
         return FutureConverters.asScala(
-                store.when().then(Op.put(key, value)).idempotent().commit().handle((done, failure) -> {
+                store.when().then(Op.put(key, value)).commit().handle((done, failure) -> {
                     if (failure == null) return null;
                     var cause = failure instanceof CompletionException && failure.getCause() != null
                             ? failure.getCause()
@@ -104,7 +104,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
     public Future<@Nullable Void> doDeleteAsync(SnapshotMetadata metadata) {
         var key = Keys.key(key(metadata));
         return FutureConverters.asScala(
-                store.when().then(Op.delete(key)).idempotent().commit().thenApply(done -> null));
+                store.when().then(Op.delete(key)).commit().thenApply(done -> null));
     }
 
     @Override
@@ -114,7 +114,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
         var keys = range(id, criteria);
         if (criteria.maxTimestamp() == Long.MAX_VALUE && criteria.minTimestamp() <= 0)
             return FutureConverters.asScala(
-                    store.when().then(Op.delete(keys)).idempotent().commit().thenApply(done -> null));
+                    store.when().then(Op.delete(keys)).commit().thenApply(done -> null));
         return FutureConverters.asScala(store.getAll(keys).thenCompose(found -> {
             CompletionStage<@Nullable Void> all = CompletableFuture.completedStage(null);
             for (var keyValue : found.keyValues()) {
@@ -124,8 +124,8 @@ public final class ActdSnapshotStore extends SnapshotStore {
                         Payload.of(keyValue.value()).time());
                 if (!criteria.matches(metadata)) continue;
                 var one = Keys.key(keyValue.key());
-                all = all.thenCompose(before ->
-                        store.when().then(Op.delete(one)).idempotent().commit().thenApply(done -> null));
+                all = all.thenCompose(
+                        before -> store.when().then(Op.delete(one)).commit().thenApply(done -> null));
             }
             return all;
         }));

@@ -48,18 +48,24 @@ record EventDeleter(AsyncStore store, JournalKeys keys) {
                 });
     }
 
-    /** Deletes all keys that the journal and the snapshot store have for the ID. */
+    /**
+     * Deletes all keys that the journal and the snapshot store have for the ID. The transaction has a condition and is not
+     * idempotent, because neither a delayed request nor a retry may delete a new entity with the same ID.
+     */
     CompletionStage<@Nullable Void> deleteAll(String id) {
-        return store.when()
-                .then(
-                        Op.delete(keys.highest(id)),
-                        Op.delete(keys.deleted(id)),
-                        Op.delete(keys.events(id).all()),
-                        Op.delete(keys.snapshots(id).all()),
-                        Op.delete(Keys.key(keys.idIndex().concat(id))))
-                .idempotent()
-                .commit()
-                .thenCompose(done -> completeDeleteAll(id));
+        var highest = keys.highest(id);
+        return store.get(Op.get(highest))
+                .thenCompose(found -> store.when(found.first()
+                                .map(stored -> keys.sameEntity(id, stored))
+                                .orElse(highest.isAbsent()))
+                        .then(
+                                Op.delete(highest),
+                                Op.delete(keys.deleted(id)),
+                                Op.delete(keys.events(id).all()),
+                                Op.delete(keys.snapshots(id).all()),
+                                Op.delete(Keys.key(keys.idIndex().concat(id))))
+                        .commit())
+                .thenCompose(done -> done.succeeded() ? completeDeleteAll(id) : deleteAll(id));
     }
 
     /** Deletes the tag entries that remain of a deleted entity. The ID cannot be used again before that. */

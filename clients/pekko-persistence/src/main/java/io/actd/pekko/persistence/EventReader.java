@@ -2,9 +2,11 @@ package io.actd.pekko.persistence;
 
 import io.actd.client.AsyncStore;
 import io.actd.client.Condition;
+import io.actd.client.KeyValue;
 import io.actd.client.Op;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
@@ -36,8 +38,11 @@ record EventReader(AsyncStore store, JournalKeys keys, Serialization serializati
         }
     }
 
-    /** @param rest what remains to be read */
-    record Page(List<PersistentRepr> events, Range rest) {}
+    /**
+     * @param rest what remains to be read
+     * @param highest the entity's highest sequence number when the page was read; empty if it had none
+     */
+    record Page(List<PersistentRepr> events, Range rest, Optional<KeyValue> highest) {}
 
     /** Reads the first events of a range. The page is empty and the last if a condition fails. */
     CompletionStage<Page> page(String id, Range range, Condition... conditions) {
@@ -58,10 +63,10 @@ record EventReader(AsyncStore store, JournalKeys keys, Serialization serializati
 
     private CompletionStage<Page> read(String id, Range range, Op.Get getWrites, Condition... conditions) {
         return store.when(conditions)
-                .then(Op.get(keys.deleted(id)), getWrites)
+                .then(Op.get(keys.deleted(id)), getWrites, Op.get(keys.highest(id)))
                 .commit()
                 .thenApply(found -> {
-                    if (!found.succeeded()) return new Page(List.of(), Range.EMPTY);
+                    if (!found.succeeded()) return new Page(List.of(), Range.EMPTY, Optional.empty());
                     long from = Math.max(range.from, JournalKeys.sequence(found.getResult(0)) + 1);
                     var writes = found.getResult(1);
                     var events = new ArrayList<PersistentRepr>();
@@ -80,7 +85,8 @@ record EventReader(AsyncStore store, JournalKeys keys, Serialization serializati
                     long pageWrites = Math.min(
                             MAX_PAGE_WRITES,
                             PAGE_BYTES * (long) writes.keyValues().size() / bytes);
-                    return new Page(events, writes.hasMore() ? new Range(next, range.to, pageWrites) : Range.EMPTY);
+                    var rest = writes.hasMore() ? new Range(next, range.to, pageWrites) : Range.EMPTY;
+                    return new Page(events, rest, found.getResult(2).first());
                 });
     }
 }

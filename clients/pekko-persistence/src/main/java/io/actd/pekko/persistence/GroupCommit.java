@@ -94,7 +94,9 @@ final class GroupCommit {
                 ? store.when(nested.get(0).conditions().toArray(Condition[]::new))
                         .then(nested.get(0).then().toArray(Op[]::new))
                 : store.when().then(nested.toArray(Op[]::new));
-        return txn.idempotent().commit().whenComplete((done, failure) -> {
+        // The conditions of a first write hold again once its entity is deleted, so it must not be executed twice.
+        if (group.stream().allMatch(write -> write.batch.previous() > 0)) txn = txn.idempotent();
+        return txn.commit().whenComplete((done, failure) -> {
             for (int i = 0; i < sorted.size(); i++) {
                 var write = sorted.get(i);
                 if (failure == null) {

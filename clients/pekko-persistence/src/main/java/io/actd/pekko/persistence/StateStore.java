@@ -89,7 +89,6 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
             var tag = Payload.of(found.get().value()).tag();
             return store.when(key.hasModRevision(found.get().modRevision()))
                     .then(Op.delete(key), Op.delete(tags + tag + SEPARATOR + id))
-                    .idempotent()
                     .commit()
                     .thenCompose(done ->
                             done.succeeded() ? CompletableFuture.completedStage(Done.getInstance()) : deleteKeys(id));
@@ -131,7 +130,9 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
         if (!payload.tag().isEmpty()) txn = txn.then(Op.put(tags + payload.tag() + SEPARATOR + id, ""));
         if (!oldTag.isEmpty() && !oldTag.equals(payload.tag()))
             txn = txn.then(Op.delete(tags + oldTag + SEPARATOR + id));
-        return txn.idempotent().commit().thenApply(done -> {
+        // The condition of a first write holds again once the key is deleted, so it must not be executed twice.
+        if (modRevision > 0) txn = txn.idempotent();
+        return txn.commit().thenApply(done -> {
             // The key already has this value if the first response was lost.
             if (done.succeeded()
                     || done.getResult(0).first().map(KeyValue::value).equals(Optional.of(value)))

@@ -4,18 +4,30 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.client.AsyncStore;
+import io.actd.client.Bytes;
+import io.actd.client.CallInterceptor;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
+import io.actd.client.Settings;
 import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
 import io.actd.pekko.ActdStore;
+import io.actd.testkit.Polling;
+import io.actd.testkit.TcpProxy;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
@@ -181,6 +193,52 @@ class CleanupIT {
         write(Ledger.of(system, "p"), "untagged");
         for (int i = 1; i < 50; i++) assertEquals("other", join(slow.pull()).orElseThrow());
         assertTrue(join(slow.pull()).isEmpty());
+    }
+
+    /** Loses the response to the first transaction of a call, and runs {@code meanwhile} before the client retries. */
+    private void loseResponse(ActdCluster cluster, Function<AsyncStore, CompletionStage<?>> call, Callable<?> meanwhile)
+            throws Exception {
+        var responses = new TcpProxy.Link();
+        var route = Optional.of(new TcpProxy.Route(new TcpProxy.Link(), responses));
+        var first = new AtomicBoolean(true);
+        CallInterceptor blocker = (method, headers) -> {
+            if (method.endsWith("/Txn") && first.getAndSet(false)) responses.block();
+            return (status, elapsed) -> {};
+        };
+        var timeout = Duration.ofMinutes(1);
+        try (var proxy = new TcpProxy(cluster.endpoints(), socket -> route);
+                var client = Store.connect(
+                        Settings.of(proxy.url()).withTimeout(timeout).withInterceptor(blocker))) {
+            client.put("connected", "");
+            var before = stored();
+            var result = call.apply(client.async());
+            Polling.await(
+                    "the transaction", timeout, () -> Optional.of(stored()).filter(now -> !now.equals(before)));
+            meanwhile.call();
+            proxy.disconnect();
+            responses.open();
+            join(result);
+        }
+    }
+
+    @Test
+    void deletionIsRetried_newEntityKeepsItsEvents(ActdCluster cluster) throws Exception {
+        Ledger.write(Ledger.of(system, "p"), "old");
+        loseResponse(
+                cluster,
+                client -> new EventDeleter(client, keys).deleteAll("p"),
+                () -> Ledger.write(Ledger.of(system, "p"), "new"));
+        assertEquals(List.of("new"), recovered("p"));
+    }
+
+    @Test
+    void firstWriteIsRetried_deletedEntityDoesNotReturn(ActdCluster cluster) throws Exception {
+        var batch = EventBatch.split("p", 0, List.of(new EventBatch.Write(1, Bytes.of("event"), Map.of())));
+        loseResponse(
+                cluster,
+                client -> new GroupCommit(client, keys).commit(batch.getFirst()),
+                () -> join(new EventSourcedCleanup(system).deleteAll("p")));
+        assertEquals(List.of(), stored());
     }
 
     @Test

@@ -191,6 +191,22 @@ class ProjectionIT {
     }
 
     @Test
+    void unreadableEvent_earlierOnesAreCommittedAndAnOperatorCanSkipIt() throws Exception {
+        sell(times(20, "apple"));
+        sell("rotten");
+        sell("plum");
+        var rotten = new JournalKeys("pekko/").events("till").at(21);
+        long revision =
+                store.get(Op.get(Keys.key(rotten))).first().orElseThrow().modRevision();
+        store.put(Op.put(rotten, Bytes.of("garbage")));
+        start(ProjectionIT::count);
+        await("the earlier events are counted", () -> sold("apple") == 20);
+
+        store.put(OFFSET_KEY, Long.toString(TagOffset.of(revision, 0)));
+        awaitSold("plum");
+    }
+
+    @Test
     void batchExceedsTheLimitsOfATransaction_isSplit() throws Exception {
         sell(times(6, "apple"));
         sell("plum");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
+import io.actd.client.Bytes;
 import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.Store;
@@ -19,9 +20,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.JournalProtocol;
@@ -62,13 +66,28 @@ class ReadJournalIT {
         }
     }
 
+    /** Deletes the entity "p" when it reads the event 1L, and drops all events. */
+    public record Deleter(ExtendedActorSystem system) implements ReadEventAdapter {
+        @Override
+        public EventSeq fromJournal(Object event, String manifest) {
+            if (event.equals(1L))
+                new EventSourcedCleanup(system)
+                        .deleteAll("p")
+                        .toCompletableFuture()
+                        .join();
+            return EventSeq.empty();
+        }
+    }
+
     @BeforeEach
     void open(ActdCluster cluster) {
-        system = JournalIT.start(cluster, """
+        system = JournalIT.start(
+                cluster, """
                 actd.prefix = "%s/"
                 actd.journal.event-adapters.splitter = "%s"
-                actd.journal.event-adapter-bindings { "java.lang.Integer" = splitter }
-                """.formatted(UUID.randomUUID(), Splitter.class.getName()));
+                actd.journal.event-adapters.deleter = "%s"
+                actd.journal.event-adapter-bindings { "java.lang.Integer" = splitter, "java.lang.Long" = deleter }
+                """.formatted(UUID.randomUUID(), Splitter.class.getName(), Deleter.class.getName()));
         queries = PersistenceQuery.get(system).getReadJournalFor(ActdReadJournal.class, ActdReadJournal.IDENTIFIER);
         store = ActdStore.get(system).store();
     }
@@ -104,6 +123,16 @@ class ReadJournalIT {
                                 CollectionConverters.asScala(writes).toList(), replyTo, 1),
                         Duration.ofSeconds(30))
                 .toCompletableFuture();
+    }
+
+    /** Returns the journal's first reply to a recovery. */
+    private Object replay(String id, long max) {
+        return Patterns.askWithReplyTo(
+                        journal(),
+                        replyTo -> new JournalProtocol.ReplayMessages(1, END, max, id, replyTo),
+                        Duration.ofSeconds(30))
+                .toCompletableFuture()
+                .join();
     }
 
     private <T> List<T> all(Source<T, ?> source) {
@@ -274,15 +303,45 @@ class ReadJournalIT {
         var events = new ArrayList<PersistentRepr>();
         for (int i = 1; i <= 300; i++) events.add(event("p", i, tagged("e" + i, "all", "t" + i)));
         send(events);
-        var recovered = Patterns.askWithReplyTo(
-                        journal(),
-                        replyTo -> new JournalProtocol.ReplayMessages(1, END, 0, "p", replyTo),
-                        Duration.ofSeconds(30))
-                .toCompletableFuture()
-                .join();
-        assertEquals(new JournalProtocol.RecoverySuccess(300), recovered);
+        assertEquals(new JournalProtocol.RecoverySuccess(300), replay("p", 0));
         assertEquals(IntStream.rangeClosed(1, 300).mapToObj(i -> "e" + i).toList(), byTag("all"));
         assertEquals(List.of("e200"), byTag("t200"));
+    }
+
+    @Test
+    void entityDeletedBetweenPages_recoveryFails() {
+        send(LongStream.rangeClosed(1, 150).mapToObj(i -> event("p", i, i)).toList());
+        var failure = assertInstanceOf(JournalProtocol.ReplayMessagesFailure.class, replay("p", END));
+        assertEquals(
+                "p was deleted during its recovery", failure.cause().getCause().getMessage());
+    }
+
+    @Test
+    void tagEntryOfVersion020_isRead() throws Exception {
+        write(Ledger.of(system, "p"), "a", "b", "c", "d");
+        long revision = store.put(ActdStore.get(system).prefix() + "journal-tag/t\0p\0" + "0000000000000004", "1,3");
+        assertEquals(List.of("a", "c"), byTag("t"));
+        assertEquals(
+                List.of(new Sequence(revision * 1_000_000), new Sequence(revision * 1_000_000 + 1)),
+                all(queries.currentEventsByTag("t", Offset.noOffset()).map(EventEnvelope::offset)));
+    }
+
+    @Test
+    void unreadableEvent_errorNamesTheIdAndAnOffsetThatSkipsIt() throws Exception {
+        var ledger = Ledger.of(system, "p");
+        write(ledger, tagged("a", "t"), tagged("b", "t"));
+        write(ledger, tagged("c", "t"));
+        var offset = (Sequence)
+                all(queries.currentEventsByTag("t", Offset.noOffset())).get(1).offset();
+        store.put(Op.put(
+                new JournalKeys(ActdStore.get(system).prefix()).events("p").at(2), Bytes.of("garbage")));
+
+        assertEquals(
+                "failed to read the events [1, 2] of p; to skip them, continue after the offset " + offset.value(),
+                assertThrows(CompletionException.class, () -> byTag("t"))
+                        .getCause()
+                        .getMessage());
+        assertEquals(List.of("c"), events(queries.currentEventsByTag("t", offset)));
     }
 
     /** Writes one event with the tag "t" for each ID, all at once. Returns the IDs whose writes succeeded. */
