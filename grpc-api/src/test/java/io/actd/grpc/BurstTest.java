@@ -14,6 +14,7 @@ import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthUserAddRequest;
@@ -61,6 +62,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +91,7 @@ class BurstTest {
 
     private final Queue<Timing> timings = new ConcurrentLinkedQueue<>();
     private final LongAdder rejections = new LongAdder();
+    private volatile long serviceNanos;
     private TestServer server;
     private TestCalls calls;
 
@@ -105,6 +108,7 @@ class BurstTest {
         var timer = new CallListener() {
             @Override
             public Observer onBegin(RpcMethod<?> method, Call call) {
+                LockSupport.parkNanos(serviceNanos);
                 return status -> timings.add(
                         new Timing(call.times().nanos(CallTimes.Phase.QUEUE), System.nanoTime() - call.startNanos()));
             }
@@ -148,6 +152,11 @@ class BurstTest {
     }
 
     private static CompletableFuture<Integer> send(ManagedChannel channel, String method, Message request) {
+        return send(channel, method, request, new Metadata());
+    }
+
+    private static CompletableFuture<Integer> send(
+            ManagedChannel channel, String method, Message request, Metadata headers) {
         var size = new CompletableFuture<Integer>();
         var call = channel.newCall(
                 TestServer.unary("etcdserverpb.KV/" + method, request, StatusRequest.getDefaultInstance()),
@@ -167,7 +176,7 @@ class BurstTest {
                         else size.completeExceptionally(status.asException());
                     }
                 },
-                new Metadata());
+                headers);
         call.request(Integer.MAX_VALUE);
         call.sendMessage(request);
         call.halfClose();
@@ -190,6 +199,32 @@ class BurstTest {
                         PUT.toBuilder().setValue(VALUE.substring(0, valueBytes)).build()),
                 0);
         assertEquals(count, calls.get("k").getKvs(0).getVersion());
+    }
+
+    /** The event loop would need 20 s for these requests. Its own queue holds less than a second of them, and the socket the rest. */
+    @Test
+    @Tag("slow")
+    void backlogInTheSocket_lateRequestsAreRejected() throws Exception {
+        assertAllServed(send(1, 1, "Range", GET), 0);
+        serviceNanos = 2_000_000;
+        var responses = new ArrayList<CompletableFuture<String>>();
+        for (int i = 0; i < 10_000; i++) {
+            // With a deadline in its options, the client would cancel the call itself.
+            var headers = new Metadata();
+            headers.put(Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER), "4S");
+            responses.add(send(channels.getFirst(), "Range", GET, headers)
+                    .handle((size, failure) -> failure == null
+                            ? "OK"
+                            : Status.fromThrowable(failure).getDescription()));
+        }
+        var outcomes = responses.stream().map(CompletableFuture::join).toList();
+        assertEquals("OK", outcomes.getFirst());
+        long rejected = outcomes.stream()
+                .filter(EtcdError.TOO_MANY_REQUESTS.text()::equals)
+                .count();
+        assertTrue(rejected > 0);
+        assertEquals(rejected, rejections.sum());
+        assertEquals(1 + outcomes.size() - rejected, timings.size(), "a rejected request starts no call");
     }
 
     /** grpc-java sends the headers of a burst before its bodies. */

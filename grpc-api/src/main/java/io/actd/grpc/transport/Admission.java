@@ -9,6 +9,7 @@ import io.actd.requests.Caller;
 import io.actd.requests.RpcException;
 import io.actd.requests.memory.ConnectionShare;
 import io.actd.requests.scheduler.Flow;
+import io.actd.requests.scheduler.OverloadException;
 import io.actd.requests.scheduler.Requester;
 import io.actd.statemachine.operation.Operation.Priority;
 import java.util.Objects;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The complete request waits for its turn on the event loop.
  * </ol>
  *
+ * <p>A request that would miss its deadline is rejected before it is decoded, which costs a fraction of serving it.
+ *
  * <p>The call then takes over the reservation (see {@link Caller.Lifetime}). Confined to the event loop.
  */
 final class Admission implements Requester {
@@ -36,6 +39,9 @@ final class Admission implements Requester {
 
     /** Admission leaves this much of a share free for requests that cannot wait, such as the messages of a stream. */
     private static final int SPARE_BYTES = 24 << 10;
+
+    /** On an overloaded connection, a request may queue for only this fraction of its usual time. */
+    private static final int OVERLOAD_DIVISOR = 16;
 
     private enum Step {
         RECEIVING,
@@ -62,13 +68,16 @@ final class Admission implements Requester {
     /** Empty until the request is admitted. */
     private final MemoryBudgets.Reservation memory;
 
+    /** When the request was sent, as far as that is known. */
+    private final long sinceNanos;
+    /** Not positive if the request has no deadline. */
+    private final long timeoutNanos;
+
     private boolean handedOver;
     private Step step = Step.RECEIVING;
     private boolean counted;
-    private long sinceNanos;
     private long stepSinceNanos;
     private long queuedNanos;
-    private long timeoutNanos = -1;
     private @Nullable CompletableFuture<?> waiter;
     private @Nullable Future<?> timer;
 
@@ -80,6 +89,9 @@ final class Admission implements Requester {
         this.sender = connection.sender(head.token(), route.priority());
         this.share = sender.memory().of(Budget.REQUESTS);
         this.memory = share.reserve();
+        this.queuedNanos = exchange.unreadNanos();
+        this.sinceNanos = System.nanoTime() - queuedNanos;
+        this.timeoutNanos = Metadata.parseTimeoutNanos(Objects.requireNonNullElse(head.field("grpc-timeout"), ""));
     }
 
     boolean isUnary() {
@@ -105,6 +117,7 @@ final class Admission implements Requester {
         int bytes = exchange.body.receivedBytes();
         var queue = connection.queues.complete;
         BooleanSupplier tryAdmit = () -> !yieldsToUpload() && tryReserve(bytes, SPARE_BYTES);
+        if (rejectIfLate()) return;
         if (!queue.hasWaiters(share) && tryAdmit.getAsBoolean()) awaitTurn();
         else if (route.priority() == Priority.STATUS) exchange.handle();
         else if (tryCount()) await(Step.COMPLETE_AWAITING_MEMORY, queue.await(this, share, tryAdmit), this::awaitTurn);
@@ -176,8 +189,26 @@ final class Admission implements Requester {
         }
         enter(Step.AWAITING_TURN);
         connection.queues.startLater(flow(), () -> {
-            if (step == Step.AWAITING_TURN) exchange.handle();
+            if (step != Step.AWAITING_TURN) return;
+            enter(Step.RECEIVING);
+            if (!rejectIfLate()) exchange.handle();
         });
+    }
+
+    /**
+     * Rejects a request that has waited for half of its time, or that would wait too long for the log. A rejection shows that the load is more
+     * than a burst. Queuing then gains nothing, so the following requests of the connection may wait only briefly, as in CoDel.
+     */
+    private boolean rejectIfLate() {
+        if (timeoutNanos <= 0 || !isUnary() || route.priority().isPrivileged()) return false;
+        long allowedNanos = connection.isOverloaded() ? timeoutNanos / OVERLOAD_DIVISOR : timeoutNanos;
+        var overload = queuedNanos > allowedNanos / 2
+                ? new OverloadException(queuedNanos)
+                : connection.port.classifier.overload(route, flow(), allowedNanos - queuedNanos);
+        if (overload == null) return false;
+        connection.onOverload();
+        exchange.fail(RpcException.of(overload));
+        return true;
     }
 
     /** Charges the request to its connection while it waits to be admitted. False if there is no memory for that. */
@@ -185,8 +216,6 @@ final class Admission implements Requester {
         if (!counted) {
             if (!exchange.tryHold(WAITING_BYTES)) return false;
             counted = true;
-            sinceNanos = System.nanoTime();
-            timeoutNanos = Metadata.parseTimeoutNanos(Objects.requireNonNullElse(head.field("grpc-timeout"), ""));
         }
         return exchange.body.tryReserve();
     }
@@ -239,7 +268,7 @@ final class Admission implements Requester {
 
     @Override
     public Flow flow() {
-        return new Flow(route.priority(), sender.client(), connection);
+        return new Flow(route.priority(), sender.client(), sender.memory().connection());
     }
 
     @Override

@@ -50,6 +50,9 @@ final class ClientConnection extends ChannelDuplexHandler {
     /** Reading resumes if no request has got memory for this long, because that may depend on a frame which is still unread. */
     private static final Duration MAX_STALL = Duration.ofSeconds(2);
 
+    /** How long a rejection marks a connection as overloaded. Further ones do not extend that, because the mark itself causes them. */
+    private static final Duration OVERLOAD_DURATION = Duration.ofSeconds(3);
+
     private static final int MAX_CACHED_TOKEN_CHARS = 2048;
 
     /** The client that sends requests with this token, and its view of the memory. */
@@ -93,7 +96,9 @@ final class ClientConnection extends ChannelDuplexHandler {
     private HttpRequest template;
     private long undecodedBytes;
     private boolean decoded;
+    private long overloadedUntilNanos = System.nanoTime();
     private int framesInTurn;
+    private boolean lastReadWasFull;
     private boolean paused;
     private boolean flushScheduled;
 
@@ -200,6 +205,7 @@ final class ClientConnection extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         int bytes = ((ByteBuf) message).readableBytes();
+        lastReadWasFull = !((ByteBuf) message).isWritable();
         decoded = false;
         context.fireChannelRead(message);
         if (!decoded) undecodedBytes += bytes;
@@ -250,6 +256,25 @@ final class ClientConnection extends ChannelDuplexHandler {
     void pauseReading(boolean pause) {
         paused = pause;
         updateReading();
+    }
+
+    /** Records that a request was rejected because it had to wait too long. */
+    void onOverload() {
+        if (!isOverloaded()) overloadedUntilNanos = System.nanoTime() + OVERLOAD_DURATION.toNanos();
+    }
+
+    boolean isOverloaded() {
+        return overloadedUntilNanos - System.nanoTime() > 0;
+    }
+
+    /** Whether the member leaves the client's bytes in the socket for now. */
+    boolean isPaused() {
+        return !channel.config().isAutoRead();
+    }
+
+    /** False if the last read has emptied the socket, and new bytes will be read as they arrive. */
+    boolean mayHaveUnreadBytes() {
+        return lastReadWasFull || isPaused();
     }
 
     private void updateReading() {

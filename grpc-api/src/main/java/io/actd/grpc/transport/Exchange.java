@@ -91,6 +91,11 @@ abstract class Exchange {
     /** The client may send this many bytes at once, and then as many as are consumed. */
     void allow(int bytes) {}
 
+    /** Returns how long a request that is being read has waited in the TCP connection, as far as that is known. */
+    long unreadNanos() {
+        return 0;
+    }
+
     /** A request with the protocol and the attributes of this one. */
     HttpRequest template() {
         return connection.template();
@@ -151,17 +156,19 @@ abstract class Exchange {
         boolean hasMemory = !body.isDiscarding() && admitted.handOverMemory(lifetime);
         endAdmission();
         if (!body.isComplete()) allow(0);
-        if ((!body.isComplete() || body.isDiscarding()) && !tryReserveStreamMemory()) {
+        // The handler would need a stream to read the failure of a body, which is too expensive during an overload.
+        var rejection = admitted.head.isGrpc() && admitted.isUnary() ? body.rejection() : null;
+        if (rejection != null || ((!body.isComplete() || body.isDiscarding()) && !tryReserveStreamMemory())) {
             body.discard();
             lifetime.releaseAdmitted();
             admitted.recordUnserved(true);
-            var status = RpcException.noMemory().status();
+            var status = (rejection != null ? rejection : RpcException.noMemory()).status();
             var response = GrpcResponses.failed(status);
             respond(admitted.head.isGrpc() ? response : Exchanges.withRetryHint(response.withStatus(429), status));
             return;
         }
         // The call of a stream starts without its body, and records the failure itself.
-        if (body.isRejected() && admitted.isUnary()) admitted.recordUnserved(true);
+        if (body.rejection() != null && admitted.isUnary()) admitted.recordUnserved(true);
         var origin = connection.origin(admitted.sender, lifetime.afterQueuing(admitted.queuedNanos()));
         try {
             boolean large = hasMemory && body.receivedBytes() > MAX_DECODED_ON_LOOP_BYTES;

@@ -99,6 +99,11 @@ final class Http2Exchange extends Exchange {
     }
 
     @Override
+    long unreadNanos() {
+        return handler.backlog.waitedNanos();
+    }
+
+    @Override
     void addUnhandled(int change) {
         handler.addUnhandled(change);
     }

@@ -75,6 +75,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     final HttpRequest template;
 
     final Http2Pings pings;
+    final Http2Backlog backlog;
 
     private final ClientConnection client;
     private final PortSettings settings;
@@ -130,6 +131,7 @@ final class Http2Handler extends Http2ConnectionHandler {
                         .initialWindowSize(client.port.settings.initialWindowBytes));
         this.client = client;
         this.pings = new Http2Pings(this, client);
+        this.backlog = new Http2Backlog(this, client);
         this.settings = client.port.settings;
         this.template = client.template().withProtocol(HTTP_2);
         gracefulShutdownTimeoutMillis(-1); // ClientPort.stop has the timeout
@@ -194,6 +196,7 @@ final class Http2Handler extends Http2ConnectionHandler {
             if (exchange.body.unreadBytes() > 0 || exchange.isUnary()) exchange.dispatch();
             else if (exchange.isNew()) client.schedule(exchange::dispatch, DATA_DELAY);
         }
+        backlog.onReadComplete(context);
         super.channelReadComplete(context);
     }
 
@@ -350,6 +353,7 @@ final class Http2Handler extends Http2ConnectionHandler {
         @Override
         public void onPingAckRead(ChannelHandlerContext context, long data) throws Http2Exception {
             if (shutdown != null) shutdown.onPingAck(data);
+            backlog.onPingAck(data);
             onIdleFrame();
         }
 

@@ -105,9 +105,10 @@ final class RequestBody {
         discard();
     }
 
-    /** Whether the body has failed for lack of memory. */
-    boolean isRejected() {
-        return failure instanceof RpcException;
+    /** Returns the failure if the member is short of memory or overloaded, and otherwise null. */
+    @Nullable
+    RpcException rejection() {
+        return failure instanceof RpcException rejected ? rejected : null;
     }
 
     boolean isComplete() {

@@ -7,7 +7,9 @@ import io.actd.requests.RequestProcessor;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.scheduler.Client;
 import io.actd.requests.scheduler.Flow;
+import io.actd.requests.scheduler.OverloadException;
 import io.actd.requests.service.RpcMethods;
+import io.actd.statemachine.operation.Operation.Idempotence;
 import io.actd.statemachine.operation.Operation.Priority;
 import java.util.HashMap;
 import java.util.List;
@@ -25,16 +27,18 @@ public final class RequestClassifier {
      * What is known about all requests with one path.
      *
      * @param maxBodyBytes up to this size the body is collected before the handler gets it; 0 if it is a stream
+     * @param mayWrite whether the path is that of an RPC which usually goes through the log
      * @param method null unless the path is that of an RPC
      * @param grpcUri null unless the path is the gRPC name of the method
      */
     record Route(
             Priority priority,
             long maxBodyBytes,
+            boolean mayWrite,
             @Nullable RpcMethod<?> method,
             @Nullable Uri grpcUri) {
         Route(Priority priority, long maxBodyBytes) {
-            this(priority, maxBodyBytes, null, null);
+            this(priority, maxBodyBytes, false, null, null);
         }
 
         /** Estimates the memory for the operations of a txn, of which the default limits allow 384 on one level. */
@@ -70,8 +74,10 @@ public final class RequestClassifier {
     }
 
     private static Route route(RpcMethod<?> method, long maxBodyBytes, @Nullable Uri grpcUri) {
-        var priority = method.defaultPolicy().priority();
-        return new Route(priority, method.descriptor().isServerStreaming() ? 0 : maxBodyBytes, method, grpcUri);
+        var policy = method.defaultPolicy();
+        boolean mayWrite = policy.idempotence() != Idempotence.READ_ONLY || method.prototype() instanceof TxnRequest;
+        long collectedBytes = method.descriptor().isServerStreaming() ? 0 : maxBodyBytes;
+        return new Route(policy.priority(), collectedBytes, mayWrite, method, grpcUri);
     }
 
     Route route(RequestHead head) {
@@ -84,6 +90,12 @@ public final class RequestClassifier {
         if (token != null) metadata.add("token", token);
         var caller = metadata.caller(connection);
         return processor == null ? Client.at(caller.origin().address()) : processor.client(caller);
+    }
+
+    /** Returns the error for a request that is certain to wait too long for the log, or null. */
+    @Nullable
+    OverloadException overload(Route route, Flow flow, long remainingNanos) {
+        return processor != null && route.mayWrite ? processor.scheduler().log().overload(flow, remainingNanos) : null;
     }
 
     /** See {@link RequestProcessor#recordUnserved}. */

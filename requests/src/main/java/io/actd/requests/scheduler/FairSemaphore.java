@@ -77,18 +77,26 @@ public final class FairSemaphore {
     CompletableFuture<?> acquire(Requester requester, Flow flow, long permits, long cost, boolean rejectable) {
         var waiter = new Waiter(requester, flow, clock);
         synchronized (this) {
-            var ahead = waiters.itemsOf(flow);
-            long expectedNanos = expectedWaitNanos(ahead);
-            // Under lasting overload every request waits for as long as this check allows, so it must leave time to
-            // execute.
-            if (rejectable && expectedNanos > 0 && expectedNanos > requester.remainingNanos() / 4 * 3)
-                return CompletableFuture.failedFuture(new OverloadException(expectedNanos));
-            waiters.add(flow, cost, new Entry(waiter, permits, rejectable, ahead.size()));
+            var overload = rejectable ? overload(flow, requester.remainingNanos()) : null;
+            if (overload != null) return CompletableFuture.failedFuture(overload);
+            waiters.add(
+                    flow,
+                    cost,
+                    new Entry(waiter, permits, rejectable, waiters.itemsOf(flow).size()));
             waiting.add(flow.priority());
             if (!sweeping) scheduleSweep();
         }
         release(0);
         return waiter.turn;
+    }
+
+    /**
+     * Returns the error for a request that would wait too long in this flow, or null. Under lasting overload every request waits for as long
+     * as this check allows, so it must leave time to execute.
+     */
+    synchronized @Nullable OverloadException overload(Flow flow, long remainingNanos) {
+        long nanos = expectedWaitNanos(waiters.itemsOf(flow));
+        return nanos > 0 && nanos > remainingNanos / 4 * 3 ? new OverloadException(nanos) : null;
     }
 
     /**

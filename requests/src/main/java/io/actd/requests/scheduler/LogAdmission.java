@@ -7,6 +7,7 @@ import io.actd.statemachine.operation.Operation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admits the commands of clients to the Raft log. Small, large and long commands each have their own share of it. The member's own commands,
@@ -49,6 +50,11 @@ public final class LogAdmission {
         if (share.tryAcquire(cost)) return CompletableFuture.completedFuture(new Permit(requester, share, cost));
         return share.acquire(requester, requester.flow(), cost, cost, true)
                 .thenApply(turn -> new Permit(requester, share, cost));
+    }
+
+    /** Returns the error with which {@link #admit} would reject a small command now, or null. It needs only the head of the request. */
+    public @Nullable OverloadException overload(Flow flow, long remainingNanos) {
+        return small.overload(flow, remainingNanos);
     }
 
     int waiting(Operation.Priority priority) {

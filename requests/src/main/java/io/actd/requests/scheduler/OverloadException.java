@@ -14,7 +14,7 @@ public final class OverloadException extends RuntimeException {
     private final Duration retryAfter;
 
     /** @param waitNanos how long the task has waited, or would have to */
-    OverloadException(long waitNanos) {
+    public OverloadException(long waitNanos) {
         super(null, null, false, false);
         this.retryAfter = Duration.ofNanos(Math.clamp(waitNanos / 2, MIN_RETRY_NANOS, MAX_RETRY_NANOS));
     }
