@@ -12,9 +12,12 @@ import java.util.Optional;
  * {@code node} explains the notation.
  */
 public interface Extension {
-    /** Returns what the extension adds to the replicated state. It must not depend on flags, because all members must agree. */
+    /**
+     * Returns what the extension adds to the replicated state. That is the extension itself if it is a {@link StateExtension}. It must
+     * not depend on flags, because all members must agree.
+     */
     default List<StateExtension> state() {
-        return List.of();
+        return this instanceof StateExtension own ? List.of(own) : List.of();
     }
 
     /**

@@ -29,7 +29,6 @@ import org.apache.pekko.stream.SystemMaterializer;
 
 /** The client API of a member: gRPC, the JSON gateway, metrics and health endpoints. Thread-safe. */
 public final class ApiServer {
-    private final ActorSystem<?> system;
     private final ApiConfig config;
 
     private final Materializer materializer;
@@ -51,24 +50,21 @@ public final class ApiServer {
             ApiConfig config,
             ApiMetrics metrics,
             BooleanSupplier serving) {
-        this.system = system;
         this.config = config;
         this.processor = processor;
         this.materializer = SystemMaterializer.get(system).materializer();
         var methods = config.extensions().methods();
         this.classifier = new RequestClassifier(processor, methods, Routes.of(methods));
-        var timeout = system.settings().config().getDuration("actd.api.request-receive-timeout");
-        this.grpcHandler = new GrpcHandler(processor, methods, materializer, serving, timeout);
+        this.grpcHandler = new GrpcHandler(processor, methods, materializer, serving);
         var gateway = config.features().contains(ApiFeature.JSON_GATEWAY)
-                ? new Gateway(processor, methods, materializer, timeout)
+                ? new Gateway(processor, methods, materializer)
                 : null;
         this.httpHandlers = gateway == null
                 ? List.of()
                 : config.extensions().httpHandlers().stream()
                         .map(handler -> handler.apply(processor))
                         .toList();
-        this.httpEndpoints =
-                new HttpEndpoints(processor, config, metrics, materializer, gateway, httpHandlers, serving);
+        this.httpEndpoints = new HttpEndpoints(processor, config, metrics, gateway, httpHandlers, serving);
         this.statusGate = new StatusGate(methods.all(), Routes.of(methods), httpHandlers);
     }
 
@@ -92,7 +88,13 @@ public final class ApiServer {
      */
     public ClientPort bind(ListenEndpoint endpoint, TrafficType traffic) throws IOException {
         return new ClientPort(
-                endpoint, handler(traffic), classifier, system, config, processor.memory(), processor.limits());
+                endpoint,
+                handler(traffic),
+                classifier,
+                processor.system(),
+                config,
+                processor.memory(),
+                processor.limits());
     }
 
     /** Creates the request processor of a member that has opened its store. */

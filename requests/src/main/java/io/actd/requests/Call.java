@@ -247,7 +247,7 @@ public final class Call extends CallContext {
         switch (operation) {
             case StreamOperation stream when opensStream -> result.complete(stream.open(this));
             case Command command -> processor.proposer().propose(command, this, Objects.requireNonNull(logPermit));
-            case Query query -> QueryRunner.run(query, this);
+            case Query query -> new QueryRunner(query, this).start();
             case Procedure procedure -> {
                 long begin = nanoTime();
                 var response = procedure.execute(this);

@@ -276,12 +276,10 @@ public abstract sealed class CallContext implements Requester permits Call {
         return operation;
     }
 
-    /** Returns the policy of the operation. */
     public Operation.Policy policy() {
         return policy;
     }
 
-    /** Returns the member that serves the call. */
     public MemberApi member() {
         return processor.member();
     }
@@ -296,7 +294,6 @@ public abstract sealed class CallContext implements Requester permits Call {
         return processor;
     }
 
-    /** Returns the observers of the client's call. */
     public Observers observers() {
         return observers;
     }

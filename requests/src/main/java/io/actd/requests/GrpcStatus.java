@@ -62,19 +62,22 @@ public record GrpcStatus(int code, String message, long retryAfterMillis) {
         return NAMES.get(code);
     }
 
-    /** Returns the status with the code and text of the error. */
     public static GrpcStatus of(EtcdError error) {
         return new GrpcStatus(error.code(), error.text());
     }
 
-    /** Returns a status with code 12. */
     public static GrpcStatus unimplemented(String message) {
         return new GrpcStatus(UNIMPLEMENTED, message);
     }
 
-    /** Returns a status with code 13. */
     public static GrpcStatus internal(String message) {
         return new GrpcStatus(INTERNAL, message);
+    }
+
+    /** Returns the status that grpc-go gives a request above its limit. */
+    public static GrpcStatus messageTooLarge(long bytes, long maxBytes) {
+        return new GrpcStatus(
+                RESOURCE_EXHAUSTED, "grpc: received message larger than max (" + bytes + " vs. " + maxBytes + ")");
     }
 
     /** Returns INTERNAL for an unexpected server failure. The message reveals only the type of the exception. */

@@ -16,10 +16,10 @@ import org.apache.pekko.stream.BackpressureTimeoutException;
 import org.apache.pekko.stream.Outlet;
 import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.stream.stage.AbstractOutHandler;
 import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.OutHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,8 +83,7 @@ public final class PullSource<R, T> extends GraphStage<SourceShape<T>> {
         return new Logic(open.get());
     }
 
-    private final class Logic extends GraphStageLogic {
-
+    private final class Logic extends GraphStageLogic implements OutHandler {
         private final CompletionStage<R> resource;
         private final AsyncCallback<Optional<T>> onRead =
                 createAsyncCallback(next -> next.ifPresentOrElse(element -> push(out, element), this::completeStage));
@@ -94,14 +93,14 @@ public final class PullSource<R, T> extends GraphStage<SourceShape<T>> {
         Logic(CompletionStage<R> resource) {
             super(shape);
             this.resource = resource;
-            setHandler(out, new AbstractOutHandler() {
-                @Override
-                public void onPull() {
-                    resource.thenCompose(read).whenComplete((next, failure) -> {
-                        if (failure == null) onRead.invoke(next);
-                        else onFailed.invoke(failure);
-                    });
-                }
+            setHandler(out, this);
+        }
+
+        @Override
+        public void onPull() {
+            resource.thenCompose(read).whenComplete((next, failure) -> {
+                if (failure == null) onRead.invoke(next);
+                else onFailed.invoke(failure);
             });
         }
 

@@ -6,13 +6,10 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.FlowShape;
-import org.apache.pekko.stream.Inlet;
-import org.apache.pekko.stream.Outlet;
-import org.apache.pekko.stream.stage.AbstractInOutHandler;
 import org.apache.pekko.stream.stage.AsyncCallback;
-import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.InHandler;
+import org.apache.pekko.stream.stage.OutHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Pekko's {@code Source.queue} confirms an element as soon as it has emitted it. This stage confirms at the next pull, because until
  * then the element takes memory downstream.
  */
-public final class PushStage<T> extends GraphStage<FlowShape<T, T>> {
+public final class PushStage<T> extends FlowStage<T, T> {
     private record Batch<T>(Queue<T> elements, CompletableFuture<Void> consumed) {}
 
-    private final Inlet<T> in = Inlet.create("PushStage.in");
-    private final Outlet<T> out = Outlet.create("PushStage.out");
-    private final FlowShape<T, T> shape = FlowShape.of(in, out);
     private final Queue<Batch<T>> batches = new ConcurrentLinkedQueue<>();
     private volatile @Nullable AsyncCallback<Batch<T>> onOffered;
     private volatile boolean stopped;
@@ -48,37 +42,30 @@ public final class PushStage<T> extends GraphStage<FlowShape<T, T>> {
     }
 
     @Override
-    public FlowShape<T, T> shape() {
-        return shape;
-    }
-
-    @Override
     public GraphStageLogic createLogic(Attributes attributes) {
         return new Logic();
     }
 
-    private final class Logic extends GraphStageLogic {
+    private final class Logic extends GraphStageLogic implements InHandler, OutHandler {
         Logic() {
             super(shape);
-            var handler = new AbstractInOutHandler() {
-                @Override
-                public void onPush() {
-                    batches.add(new Batch<>(new ArrayDeque<>(List.of(grab(in))), new CompletableFuture<>()));
-                    emitNext();
-                }
+            setHandlers(in, out, this);
+        }
 
-                @Override
-                public void onPull() {
-                    emitNext();
-                }
+        @Override
+        public void onPush() {
+            batches.add(new Batch<>(new ArrayDeque<>(List.of(grab(in))), new CompletableFuture<>()));
+            emitNext();
+        }
 
-                @Override
-                public void onUpstreamFinish() {
-                    if (batches.isEmpty()) completeStage();
-                }
-            };
-            setHandler(in, handler);
-            setHandler(out, handler);
+        @Override
+        public void onPull() {
+            emitNext();
+        }
+
+        @Override
+        public void onUpstreamFinish() {
+            if (batches.isEmpty()) completeStage();
         }
 
         @Override

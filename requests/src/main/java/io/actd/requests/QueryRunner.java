@@ -23,11 +23,7 @@ import org.jspecify.annotations.Nullable;
  * it reads them on the same thread, which may be an event loop. Otherwise it reads them on a pool.
  */
 record QueryRunner(Query query, Call call) {
-    static void run(Query query, Call call) {
-        new QueryRunner(query, call).start();
-    }
-
-    private void start() {
+    void start() {
         if (query instanceof Query.WithWorkingMemory) {
             var memory = new ReplyMemory(call);
             runWith(memory, () -> evaluate(memory));

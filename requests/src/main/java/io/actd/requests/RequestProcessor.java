@@ -219,17 +219,14 @@ public final class RequestProcessor {
         return scheduler;
     }
 
-    /** Returns the listeners that see the calls of clients. */
     public List<CallListener> listeners() {
         return listeners;
     }
 
-    /** Returns the actor system of the member. */
     public ActorSystem<?> system() {
         return system;
     }
 
-    /** Returns the operator's settings. */
     public RequestSettings settings() {
         return settings;
     }
@@ -239,7 +236,6 @@ public final class RequestProcessor {
         return limits;
     }
 
-    /** Returns the receiver of measurements. */
     public RequestMetrics metrics() {
         return metrics;
     }

@@ -35,7 +35,6 @@ public interface ResponseBody {
     /** Returns the protobuf size of the whole response. */
     int sizeBytes();
 
-    /** Returns whether the response is {@link Streamed}. */
     default boolean isStreamed() {
         return this instanceof Streamed;
     }
@@ -73,7 +72,6 @@ public interface ResponseBody {
         return null;
     }
 
-    /** Runs {@link #release}. */
     default void close() {
         var release = release();
         if (release != null) release.run();

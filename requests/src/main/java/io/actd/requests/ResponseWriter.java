@@ -29,7 +29,6 @@ public final class ResponseWriter {
     private final Queue<ResponseBody> responses = new ArrayDeque<>(0);
     private boolean failed;
 
-    /** Creates the writer of one stream. */
     public ResponseWriter(ResponseSink sink, ResponseFormat format, Materializer materializer) {
         this.sink = sink;
         this.format = format;

@@ -31,7 +31,6 @@ public final class RpcException extends RuntimeException {
         this.status = status;
     }
 
-    /** Uses the code and text of the error. */
     public RpcException(EtcdError error) {
         this(GrpcStatus.of(error));
     }
@@ -39,6 +38,11 @@ public final class RpcException extends RuntimeException {
     /** Returns the error for a request that was not executed, because there is no memory even to queue it. */
     public static RpcException noMemory() {
         return new RpcException(EtcdError.TOO_MANY_REQUESTS).retryAfter(Duration.ofMillis(500));
+    }
+
+    /** Returns the error for a malformed request. */
+    public static RpcException invalid(String text) {
+        return new RpcException(new GrpcStatus(GrpcStatus.INVALID_ARGUMENT, text));
     }
 
     /** Maps a failure to the status that the client receives. Unexpected failures are logged. */

@@ -6,6 +6,8 @@ import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.actd.statemachine.operation.Operation;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import java.io.InputStream;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
@@ -32,22 +34,18 @@ public record RpcMethod<Q extends Message>(
         Flow<Q, ResponseBody, NotUsed> serve(Call call);
     }
 
-    /** Returns the method with this name in the file that defines the request. The JSON path of RevisionAt is /v3/actd/revision-at. */
-    public static <Q extends Message> RpcMethod<Q> of(String name, Q prototype, Function<Q, Operation> operation) {
-        return forCaller(name, prototype, (request, caller) -> operation.apply(request));
+    /** Returns a method such as {@code ExtensionGrpc.getRevisionAtMethod()}, whose JSON path is then /v3/actd/revision-at. */
+    public static <Q extends Message> RpcMethod<Q> of(
+            io.grpc.MethodDescriptor<Q, ?> method, Function<Q, Operation> operation) {
+        return forCaller(method, (request, caller) -> operation.apply(request));
     }
 
     /** Like {@link #of}, for an operation that also depends on the metadata of the call. */
     public static <Q extends Message> RpcMethod<Q> forCaller(
-            String name, Q prototype, BiFunction<Q, Caller, Operation> operation) {
-        var type = prototype.getDescriptorForType();
-        var descriptor = type.getFile().getServices().stream()
-                .flatMap(service -> service.getMethods().stream())
-                .filter(method ->
-                        method.getName().equals(name) && method.getInputType().equals(type))
-                .findAny()
-                .orElseThrow(() -> new IllegalArgumentException("no method " + name + " takes " + type.getName()));
-        var path = "/v3/actd/" + CaseFormat.UPPER_CAMEL.to(CaseFormat.LOWER_HYPHEN, name);
+            io.grpc.MethodDescriptor<Q, ?> method, BiFunction<Q, Caller, Operation> operation) {
+        var descriptor = ((ProtoMethodDescriptorSupplier) method.getSchemaDescriptor()).getMethodDescriptor();
+        var prototype = method.parseRequest(InputStream.nullInputStream());
+        var path = "/v3/actd/" + CaseFormat.UPPER_CAMEL.to(CaseFormat.LOWER_HYPHEN, descriptor.getName());
         return new RpcMethod<>(descriptor, prototype, operation, null, path);
     }
 

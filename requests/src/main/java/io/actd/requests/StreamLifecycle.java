@@ -1,19 +1,13 @@
 package io.actd.requests;
 
 import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.FlowShape;
-import org.apache.pekko.stream.Inlet;
-import org.apache.pekko.stream.Outlet;
-import org.apache.pekko.stream.stage.AbstractInOutHandler;
 import org.apache.pekko.stream.stage.AsyncCallback;
-import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.InHandler;
+import org.apache.pekko.stream.stage.OutHandler;
 
 /** The last stage of every response stream. It ends the call with the stream, and fails the stream with the call. */
-final class StreamLifecycle extends GraphStage<FlowShape<ResponseBody, ResponseBody>> {
-    private final Inlet<ResponseBody> in = Inlet.create("StreamLifecycle.in");
-    private final Outlet<ResponseBody> out = Outlet.create("StreamLifecycle.out");
-    private final FlowShape<ResponseBody, ResponseBody> shape = FlowShape.of(in, out);
+final class StreamLifecycle extends FlowStage<ResponseBody, ResponseBody> {
     private final Call call;
 
     StreamLifecycle(Call call) {
@@ -21,52 +15,44 @@ final class StreamLifecycle extends GraphStage<FlowShape<ResponseBody, ResponseB
     }
 
     @Override
-    public FlowShape<ResponseBody, ResponseBody> shape() {
-        return shape;
-    }
-
-    @Override
     public GraphStageLogic createLogic(Attributes attributes) {
         return new Logic();
     }
 
-    private final class Logic extends GraphStageLogic {
+    private final class Logic extends GraphStageLogic implements InHandler, OutHandler {
         Logic() {
             super(shape);
-            var handler = new AbstractInOutHandler() {
+            setHandlers(in, out, this);
+        }
 
-                @Override
-                public void onPush() {
-                    var response = grab(in);
-                    try {
-                        call.beforeSending(response);
-                    } catch (RpcException e) {
-                        onUpstreamFailure(e);
-                        return;
-                    }
-                    push(out, response);
-                }
+        @Override
+        public void onPush() {
+            var response = grab(in);
+            try {
+                call.beforeSending(response);
+            } catch (RpcException e) {
+                onUpstreamFailure(e);
+                return;
+            }
+            push(out, response);
+        }
 
-                @Override
-                public void onPull() {
-                    pull(in);
-                }
+        @Override
+        public void onPull() {
+            pull(in);
+        }
 
-                @Override
-                public void onUpstreamFinish() {
-                    call.endStream();
-                    completeStage();
-                }
+        @Override
+        public void onUpstreamFinish() {
+            call.endStream();
+            completeStage();
+        }
 
-                @Override
-                public void onUpstreamFailure(Throwable failure) {
-                    var error = RpcException.of(failure);
-                    call.fail(error);
-                    failStage(error);
-                }
-            };
-            setHandler(in, handler);
-            setHandler(out, handler);
+        @Override
+        public void onUpstreamFailure(Throwable failure) {
+            var error = RpcException.of(failure);
+            call.fail(error);
+            failStage(error);
         }
 
         @Override

@@ -68,7 +68,7 @@ class AdmissionConformanceTest {
 
     /** What succeeds for a user without permissions, but must still reveal no secret. */
     private static final Set<Class<?>> FOR_ANY_USER = Set.of(
-            StatusReport.OfMember.class,
+            StatusReport.class,
             ClusterStatus.class,
             MemberList.class,
             AlarmList.class,

@@ -1,12 +1,13 @@
 package io.actd.extensions.audit;
 
 import io.actd.persistence.environment.RotatingFile;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,11 +31,15 @@ final class AuditFile implements AuditSink, AutoCloseable {
     private final int maxBytes;
 
     private final boolean blockWhenFull;
-    private byte[] buffer = new byte[CHUNK_BYTES];
+    private final Thread writer =
+            Thread.ofPlatform().daemon().name("actd-audit").unstarted(this::run);
+
+    // Guarded by this.
+    private List<byte[]> lines = new ArrayList<>();
     private int length;
     private long dropped;
     private boolean closed;
-    private @Nullable Thread writer;
+
     private volatile CompletableFuture<?> capacity = HAS_CAPACITY;
 
     /**
@@ -46,6 +51,7 @@ final class AuditFile implements AuditSink, AutoCloseable {
         this.file = new RotatingFile(settings.file(), settings.rotation());
         this.blockWhenFull = settings.blockWhenFull();
         this.maxBytes = blockWhenFull ? 2 * LIMIT_BYTES : LIMIT_BYTES;
+        writer.start();
     }
 
     @Override
@@ -59,29 +65,22 @@ final class AuditFile implements AuditSink, AutoCloseable {
     }
 
     @Override
-    public synchronized void write(byte[] line, int lineBytes) {
-        if (closed || length + lineBytes > maxBytes) {
+    public synchronized void write(byte[] line) {
+        if (closed || length + line.length > maxBytes) {
             dropped++;
             return;
         }
-        if (writer == null) {
-            writer = Thread.ofPlatform().daemon().name("actd-audit").start(this::run);
-        }
-        if (length + lineBytes > buffer.length) {
-            buffer = Arrays.copyOf(buffer, Math.max(length + lineBytes, 2 * buffer.length));
-        }
-        System.arraycopy(line, 0, buffer, length, lineBytes);
+        lines.add(line);
         boolean wasSmall = length < LIMIT_BYTES / 2;
-        length += lineBytes;
+        length += line.length;
         if (wasSmall && length >= LIMIT_BYTES / 2) notifyAll(); // flush early
         if (blockWhenFull && length > LIMIT_BYTES && capacity.isDone()) capacity = new CompletableFuture<>();
     }
 
     private void run() {
-        var chunk = new byte[CHUNK_BYTES];
         long reported = 0;
         while (true) {
-            int bytes;
+            List<byte[]> batch;
             long lost;
             synchronized (this) {
                 if (!closed) pause(FLUSH_INTERVAL_MILLIS);
@@ -89,14 +88,12 @@ final class AuditFile implements AuditSink, AutoCloseable {
                     if (dropped > reported) logDropped(dropped - reported);
                     break;
                 }
-                var full = buffer;
-                buffer = chunk;
-                chunk = full;
-                bytes = length;
+                batch = lines;
+                lines = new ArrayList<>();
                 length = 0;
                 lost = dropped - reported;
             }
-            write(chunk, 0, bytes);
+            writeAll(batch);
             if (lost > 0) recordDropped(lost);
             reported += lost;
             signalCapacity();
@@ -109,24 +106,24 @@ final class AuditFile implements AuditSink, AutoCloseable {
     }
 
     /** Writes whole lines, in chunks that are small compared with the rotation size. */
-    private void write(byte[] chunk, int from, int to) {
-        int begin = from;
-        while (begin < to) {
-            int end = Math.min(to, begin + CHUNK_BYTES);
-            while (end > begin && chunk[end - 1] != '\n') end--;
-            if (end == begin) end = begin + CHUNK_BYTES; // a line longer than a chunk
-            while (chunk[end - 1] != '\n') end++;
-            writeWithRetries(chunk, begin, end - begin);
-            begin = end;
+    private void writeAll(List<byte[]> batch) {
+        var chunk = new ByteArrayOutputStream();
+        for (var line : batch) {
+            if (chunk.size() > 0 && chunk.size() + line.length > CHUNK_BYTES) {
+                writeWithRetries(chunk.toByteArray());
+                chunk.reset();
+            }
+            chunk.writeBytes(line);
         }
+        if (chunk.size() > 0) writeWithRetries(chunk.toByteArray());
     }
 
     /** Retries until the write succeeds or the log is closed; in that case the lines count as dropped. */
-    private void writeWithRetries(byte[] chunk, int offset, int bytes) {
+    private void writeWithRetries(byte[] chunk) {
         for (int failures = 0; ; failures++) {
             try {
                 file.reopenIfMoved();
-                file.write(chunk, offset, bytes);
+                file.write(chunk, 0, chunk.length);
                 return;
             } catch (IOException e) {
                 if (failures % 60 == 0) {
@@ -134,7 +131,7 @@ final class AuditFile implements AuditSink, AutoCloseable {
                 }
                 synchronized (this) {
                     if (closed) {
-                        for (int i = offset; i < offset + bytes; i++) if (chunk[i] == '\n') dropped++;
+                        for (byte each : chunk) if (each == '\n') dropped++;
                         return;
                     }
                     pause(RETRY_MILLIS);
@@ -150,8 +147,7 @@ final class AuditFile implements AuditSink, AutoCloseable {
     private void recordDropped(long lost) {
         logDropped(lost);
         var line = "{\"ts\":\"" + Instant.now() + "\",\"dropped\":" + lost + "}\n";
-        var bytes = line.getBytes(StandardCharsets.US_ASCII);
-        writeWithRetries(bytes, 0, bytes.length);
+        writeWithRetries(line.getBytes(StandardCharsets.US_ASCII));
     }
 
     private void signalCapacity() {
@@ -175,16 +171,13 @@ final class AuditFile implements AuditSink, AutoCloseable {
     /** Flushes the remaining lines, waiting at most 10 s. */
     @Override
     public void close() {
-        Thread last;
         synchronized (this) {
             closed = true;
             notifyAll();
-            last = writer;
         }
         try {
-            if (last == null) file.close();
-            else last.join(10 * RETRY_MILLIS);
-        } catch (IOException | InterruptedException e) {
+            writer.join(10 * RETRY_MILLIS);
+        } catch (InterruptedException e) {
             log.atWarn().addKeyValue("error", e.getMessage()).log("failed to close audit log");
         }
     }

@@ -1,8 +1,6 @@
 package io.actd.extensions.audit;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.MemberListener;
@@ -18,48 +16,19 @@ import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.AuditKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one line of JSON for each request when it completes, and for each change of managed membership. */
-final class AuditLog implements CallListener, MemberListener {
-    private static final DateTimeFormatter TIME =
-            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
-
-    /** What all records of one method share. */
-    private record MethodInfo(
-            String name,
-            AuditedFields auditedFields,
-            @Nullable FieldDescriptor header) {
-        static MethodInfo of(RpcMethod<?> method) {
-            return new MethodInfo(
-                    method.grpcPath(),
-                    AuditedFields.of(method.descriptor().getInputType()),
-                    method.descriptor().getOutputType().findFieldByName("header"));
-        }
-    }
-
-    private final AuditSink sink;
-    private final Set<AuditKind> kinds;
-    private final KeyFilter keys;
-
-    private final Map<MethodDescriptor, MethodInfo> methodInfos = new ConcurrentHashMap<>();
-
-    /** @param prefixes only requests with a key under one of these, and requests without keys, are recorded; empty for all */
-    AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes) {
-        this.sink = sink;
-        this.kinds = kinds;
-        this.keys = new KeyFilter(prefixes);
-    }
-
+/**
+ * Writes one line of JSON for each request when it completes, and for each change of managed membership.
+ *
+ * @param prefixes only requests with a key under one of these, and requests without keys, are recorded; empty for all
+ */
+record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
+        implements CallListener, MemberListener {
     @Override
     public @Nullable Observer onBegin(RpcMethod<?> method, Call call) {
         return method.descriptor().isServerStreaming()
@@ -87,9 +56,7 @@ final class AuditLog implements CallListener, MemberListener {
     /** Starts the record of a request, unless its kind is not recorded. It finds the user now, because the token may expire. */
     @Nullable
     Entry begin(RpcMethod<?> method, Operation operation, Call call) {
-        if (!records(operation.policy().audit())) return null;
-        var info = methodInfos.computeIfAbsent(method.descriptor(), absent -> MethodInfo.of(method));
-        return new Entry(info, operation.request(), call.caller(), call.userName(), System.nanoTime());
+        return records(operation.policy().audit()) ? new Entry(method, operation.request(), call) : null;
     }
 
     @Override
@@ -101,8 +68,6 @@ final class AuditLog implements CallListener, MemberListener {
     private void write(MembershipEvent event) {
         try (var line = new AuditRecord()) {
             var json = line.json;
-            json.writeStartObject();
-            json.writeStringField("ts", TIME.format(Instant.now()));
             json.writeObjectFieldStart("membership");
             json.writeNumberField("version", event.getVersion());
             json.writeStringField("action", event.getAction().name().toLowerCase(Locale.ROOT));
@@ -111,7 +76,6 @@ final class AuditLog implements CallListener, MemberListener {
             if (event.getMemberId() != 0) json.writeStringField("id", Long.toHexString(event.getMemberId()));
             line.writeField("reason", event.getReason());
             json.writeEndObject();
-            json.writeEndObject();
             line.writeTo(sink);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -119,19 +83,18 @@ final class AuditLog implements CallListener, MemberListener {
     }
 
     final class Entry implements Observer {
-        private final MethodInfo methodInfo;
+        private final RpcMethod<?> method;
         private final Message request;
         private final Caller caller;
         private final @Nullable String user;
-        private final long startNanos;
+        private final long startNanos = System.nanoTime();
         private @Nullable Message unaryResponse;
 
-        Entry(MethodInfo methodInfo, Message request, Caller caller, @Nullable String user, long startNanos) {
-            this.methodInfo = methodInfo;
+        Entry(RpcMethod<?> method, Message request, Call call) {
+            this.method = method;
             this.request = request;
-            this.caller = caller;
-            this.user = user;
-            this.startNanos = startNanos;
+            this.caller = call.caller();
+            this.user = call.userName();
         }
 
         @Override
@@ -148,16 +111,14 @@ final class AuditLog implements CallListener, MemberListener {
             long micros = (System.nanoTime() - startNanos) / 1000;
             try (var line = new AuditRecord()) {
                 var json = line.json;
-                json.writeStartObject();
-                json.writeStringField("ts", TIME.format(Instant.now()));
                 if (user != null) line.writeField("user", user);
                 json.writeStringField("address", address());
-                json.writeStringField("rpc", methodInfo.name);
+                json.writeStringField("rpc", method.grpcPath());
                 if (caller.requestId() != null) line.writeField("request_id", caller.requestId());
                 json.writeFieldName("request");
-                var scan = keys.begin();
-                methodInfo.auditedFields.write(request, line, scan);
-                if (!scan.isSelected()) return;
+                var keys = new KeyFilter(prefixes);
+                AuditedFields.write(request, line, keys);
+                if (!keys.isSelected()) return;
                 var put = caller.putMetadata();
                 if (put.ttl() != null) line.writeField("ttl", put.ttl());
                 if (put.sequential() != null) line.writeField("sequential", put.sequential());
@@ -166,7 +127,6 @@ final class AuditLog implements CallListener, MemberListener {
                 long revision = revision(response);
                 if (revision > 0) json.writeNumberField("revision", revision);
                 json.writeNumberField("us", micros);
-                json.writeEndObject();
                 line.writeTo(sink);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -181,9 +141,8 @@ final class AuditLog implements CallListener, MemberListener {
         }
 
         private long revision(@Nullable Message response) {
-            return methodInfo.header != null && response != null
-                    ? ((ResponseHeader) response.getField(methodInfo.header)).getRevision()
-                    : 0;
+            var header = method.descriptor().getOutputType().findFieldByName("header");
+            return header == null || response == null ? 0 : ((ResponseHeader) response.getField(header)).getRevision();
         }
     }
 }

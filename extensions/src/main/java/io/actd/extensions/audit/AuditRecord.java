@@ -7,8 +7,12 @@ import com.google.protobuf.ByteString;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.Locale;
 
-/** Builds one line of the audit log. */
+/** Builds one line of the audit log, which is a JSON object that begins with the time. */
 final class AuditRecord implements Closeable {
     /**
      * Beyond this size a record lists only mutations, because a request may have thousands of keys of a megabyte each.
@@ -18,11 +22,16 @@ final class AuditRecord implements Closeable {
     private static final int MAX_TEXT_BYTES = 1 << 10;
     private static final JsonFactory FACTORY = new JsonFactory();
 
+    private static final DateTimeFormatter TIME =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
     final JsonGenerator json;
 
     AuditRecord() throws IOException {
         json = FACTORY.createGenerator(bytes);
+        json.writeStartObject();
+        json.writeStringField("ts", TIME.format(Instant.now()));
     }
 
     /** True if no more details should be added. */
@@ -31,9 +40,10 @@ final class AuditRecord implements Closeable {
     }
 
     void writeTo(AuditSink sink) throws IOException {
+        json.writeEndObject();
         json.flush();
         bytes.write('\n');
-        sink.write(bytes.toByteArray(), bytes.size());
+        sink.write(bytes.toByteArray());
     }
 
     void writeField(String name, String text) throws IOException {

@@ -4,12 +4,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Receives the lines of the audit log without blocking the caller. Thread-safe. */
 interface AuditSink {
-    /**
-     * Queues the first {@code length} bytes of {@code line} for writing.
-     *
-     * @param line JSON followed by a newline; the caller may overwrite it afterwards
-     */
-    void write(byte[] line, int length);
+    /** Queues JSON that is followed by a newline. The caller must not change the array afterwards. */
+    void write(byte[] line);
 
     /** Returns a future that is incomplete while the sink is full and new requests must wait. */
     CompletableFuture<?> awaitCapacity();

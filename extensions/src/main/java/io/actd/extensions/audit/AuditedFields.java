@@ -6,15 +6,13 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.actd.protocol.api.RequestOp;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Writes the audited fields of one message type. Only the fields on an allowlist are recorded, so that a new field cannot leak a value
+ * Writes the audited fields of a request. Only the fields on an allowlist are recorded, so that a new field cannot leak a value
  * or a password. {@code AuditedFieldsTest} fails until each field of a new request is either listed here or left out on purpose.
  */
 public final class AuditedFields {
@@ -82,10 +80,7 @@ public final class AuditedFields {
 
     private static final ByteString MAX_BYTE = ByteString.copyFrom(new byte[] {-1});
 
-    private record Field(
-            FieldDescriptor descriptor, @Nullable AuditedFields nested) {}
-
-    private final List<Field> fields = new ArrayList<>();
+    private static final Map<Descriptor, List<FieldDescriptor>> BY_TYPE = new ConcurrentHashMap<>();
 
     private AuditedFields() {}
 
@@ -94,36 +89,22 @@ public final class AuditedFields {
         return ALLOWLIST.contains(field.getName());
     }
 
-    static AuditedFields of(Descriptor type) {
-        return of(type, new HashMap<>());
-    }
-
-    /** {@code known} stops the recursion, because a transaction may contain transactions. */
-    private static AuditedFields of(Descriptor type, Map<Descriptor, AuditedFields> known) {
-        var existing = known.get(type);
-        if (existing != null) return existing;
-        var auditedFields = new AuditedFields();
-        known.put(type, auditedFields);
-        for (var field : type.getFields()) {
-            if (!isRecorded(field)) continue;
-            boolean nests = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
-            auditedFields.fields.add(new Field(field, nests ? of(field.getMessageType(), known) : null));
-        }
-        return auditedFields;
+    private static List<FieldDescriptor> recordedFields(Descriptor type) {
+        return type.getFields().stream().filter(AuditedFields::isRecorded).toList();
     }
 
     /** Writes the message as JSON without default values, and reports its keys to {@code keys}. */
-    void write(Message message, AuditRecord line, KeyFilter.Scan keys) throws IOException {
+    static void write(Message message, AuditRecord line, KeyFilter keys) throws IOException {
+        var fields = BY_TYPE.computeIfAbsent(message.getDescriptorForType(), AuditedFields::recordedFields);
         line.json.writeStartObject();
         for (var field : fields) {
-            var descriptor = field.descriptor;
-            if (!isSet(message, descriptor)) continue;
-            line.json.writeFieldName(descriptor.getName());
-            if (descriptor.isRepeated()) writeList((List<?>) message.getField(descriptor), field, line, keys);
-            else value(message.getField(descriptor), field, line, keys);
+            if (!isSet(message, field)) continue;
+            line.json.writeFieldName(field.getName());
+            if (field.isRepeated()) writeList((List<?>) message.getField(field), line, keys);
+            else value(message.getField(field), line, keys);
         }
         line.json.writeEndObject();
-        if (keys.needsKeys()) reportKeys(message, keys);
+        if (keys.needsKeys()) reportKeys(message, fields, keys);
     }
 
     private static boolean isSet(Message message, FieldDescriptor field) {
@@ -134,19 +115,19 @@ public final class AuditedFields {
     }
 
     /** Once the record is over its size limit, only mutations are written. The key filter still sees every element. */
-    private static void writeList(List<?> elements, Field field, AuditRecord line, KeyFilter.Scan keys)
-            throws IOException {
+    private static void writeList(List<?> elements, AuditRecord line, KeyFilter keys) throws IOException {
         line.json.writeStartArray();
         boolean complete = true;
         for (Object element : elements) {
             if (!line.isOverLimit() || isMutation(element)) {
-                value(element, field, line, keys);
+                value(element, line, keys);
                 continue;
             }
             complete = false;
             if (!keys.needsKeys()) continue;
             try (var discarded = new AuditRecord()) {
-                value(element, field, discarded, keys);
+                discarded.json.writeFieldName("element");
+                value(element, discarded, keys);
             }
         }
         if (!complete) line.json.writeString("…");
@@ -157,10 +138,10 @@ public final class AuditedFields {
         return element instanceof RequestOp op && op.getRequestCase() != RequestOp.RequestCase.REQUEST_RANGE;
     }
 
-    private static void value(Object value, Field field, AuditRecord line, KeyFilter.Scan keys) throws IOException {
+    private static void value(Object value, AuditRecord line, KeyFilter keys) throws IOException {
         switch (value) {
             case ByteString bytes -> line.text(bytes);
-            case Message message when field.nested != null -> field.nested.write(message, line, keys);
+            case Message message -> write(message, line, keys);
             case Long number -> line.json.writeNumber(Long.toUnsignedString(number));
             case Integer number -> line.json.writeNumber(number);
             case Boolean bool -> line.json.writeBoolean(bool);
@@ -169,13 +150,13 @@ public final class AuditedFields {
     }
 
     /** Reports the keys of a request to the filter. The keys of a lock or an election have its name as their prefix. */
-    private void reportKeys(Message message, KeyFilter.Scan keys) {
+    private static void reportKeys(Message message, List<FieldDescriptor> fields, KeyFilter keys) {
         var key = ByteString.EMPTY;
         var rangeEnd = ByteString.EMPTY;
         for (var field : fields) {
-            if (field.descriptor.getJavaType() != FieldDescriptor.JavaType.BYTE_STRING) continue;
-            var bytes = (ByteString) message.getField(field.descriptor);
-            switch (field.descriptor.getName()) {
+            if (field.getJavaType() != FieldDescriptor.JavaType.BYTE_STRING) continue;
+            var bytes = (ByteString) message.getField(field);
+            switch (field.getName()) {
                 case "key" -> key = bytes;
                 case "name", "prefix" -> {
                     key = bytes;

@@ -3,7 +3,7 @@ package io.actd.extensions.backup;
 import io.actd.extensions.Extension;
 import io.actd.extensions.MemberSetup;
 import io.actd.persistence.wal.WalExtension;
-import io.actd.protocol.extension.ReadLogRequest;
+import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.requests.RpcMethod;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,10 +17,8 @@ public final class BackupExtension implements Extension {
                 WalExtension.get(member.system()).wal(),
                 member.api().disk().incarnation().id())));
         var publisher = setup.eventPublisher();
-        setup.addMethod(RpcMethod.of(
-                        "ReadLog",
-                        ReadLogRequest.getDefaultInstance(),
-                        request -> new ReadLog(request, log::join, publisher))
-                .at("/v3/actd/log"));
+        setup.addMethod(
+                RpcMethod.of(ExtensionGrpc.getReadLogMethod(), request -> new ReadLog(request, log::join, publisher))
+                        .at("/v3/actd/log"));
     }
 }

@@ -6,8 +6,7 @@ import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.ReadLogResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
-import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,19 +18,10 @@ import java.util.function.Supplier;
  * request is also published as an event, so that other extensions can report that age.
  */
 public record ReadLog(ReadLogRequest request, Supplier<AppliedLog> log, Consumer<Message> publisher)
-        implements Procedure {
-
+        implements Procedure, RootOperation {
     @Override
     public Policy policy() {
         return Policy.read(Priority.BULK, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
-    }
-
-    @Override
-    public void validate(RequestLimits limits) {}
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireRoot();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.actd.extensions.console;
 
+import static io.actd.grpc.call.Exchanges.header;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 
 import com.google.common.hash.Hashing;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Serves the static files of the web console under {@code /ui/} (docs/how-to/console.md). The console has no API of its
  * own: it calls the JSON gateway. Only the files listed here are served, and each is read on its first request.
  */
-final class ConsoleEndpoint implements HttpHandler {
+record ConsoleEndpoint(ActorSystem<?> system) implements HttpHandler {
     private static final Logger log = LoggerFactory.getLogger(ConsoleEndpoint.class);
 
     /** Leaves out the paths that are not normalized, which the core redirects. */
@@ -101,12 +102,6 @@ final class ConsoleEndpoint implements HttpHandler {
 
     private static final Map<String, StaticFile> LOADED = new ConcurrentHashMap<>();
 
-    private final ActorSystem<?> system;
-
-    ConsoleEndpoint(ActorSystem<?> system) {
-        this.system = system;
-    }
-
     @Override
     public boolean serves(String method, String target) {
         return PATHS.matcher(target).matches();
@@ -150,10 +145,6 @@ final class ConsoleEndpoint implements HttpHandler {
         return file(request, path.equals("/ui/") ? "index.html" : path.substring("/ui/".length()));
     }
 
-    private static String header(HttpRequest request, String name) {
-        return request.getHeader(name).map(HttpHeader::value).orElse("");
-    }
-
     private static HttpResponse file(HttpRequest request, String name) {
         if (!FILES.contains(name) && !LIBRARIES.containsKey(name)) return HttpResponses.notFound();
         var file = LOADED.computeIfAbsent(name, ConsoleEndpoint::load);
@@ -177,7 +168,7 @@ final class ConsoleEndpoint implements HttpHandler {
     private static ContentType type(String name) {
         var extension = name.substring(name.lastIndexOf('.') + 1);
         return extension.equals("svg")
-                ? HttpResponses.type("image", "svg+xml")
-                : HttpResponses.type("text", extension.equals("js") ? "javascript" : extension, "charset", "utf-8");
+                ? HttpResponses.type("image/svg+xml")
+                : HttpResponses.type("text/" + (extension.equals("js") ? "javascript" : extension) + "; charset=utf-8");
     }
 }

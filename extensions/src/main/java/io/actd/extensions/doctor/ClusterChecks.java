@@ -4,7 +4,6 @@ import static io.actd.extensions.doctor.Findings.duration;
 import static io.actd.extensions.doctor.Findings.quoted;
 
 import com.google.protobuf.ByteString;
-import io.actd.extensions.timeline.Observation;
 import io.actd.extensions.timetravel.MassDelete;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.api.AlarmType;
@@ -37,15 +36,12 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
     }
 
     private void quorum() {
-        var voters = cluster.status().getMembersList().stream()
-                .filter(each -> !each.getMember().getIsLearner())
-                .toList();
+        var voters = cluster.voters();
         // An added voter counts once it has started.
-        long quorum = voters.stream()
-                                .filter(each -> !each.getMember().getName().isEmpty())
-                                .count()
-                        / 2
-                + 1;
+        long started = voters.stream()
+                .filter(each -> !each.getMember().getName().isEmpty())
+                .count();
+        long quorum = started / 2 + 1;
         long reachable = voters.stream().filter(MemberStatus::getReachable).count();
         // A leader that loses its quorum steps down, so a member that hears one only lacks connections of its own.
         if (cluster.status().getLeader() != 0) return;
@@ -74,13 +70,10 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
     /** With manual membership, nothing says how many voters are wanted. */
     private void voters() {
         var settings = cluster.status().getManaged().getSettings();
-        var members = cluster.status().getMembersList();
-        long voters = members.stream()
-                .filter(each -> !each.getMember().getIsLearner())
-                .count();
+        long voters = cluster.voters().size();
         long missing = settings.getVoters() - voters;
         if (missing <= 0) return;
-        long replicas = members.stream()
+        long replicas = cluster.status().getMembersList().stream()
                 .filter(each -> each.getMember().getIsLearner()
                         && each.getReachable()
                         && each.getProblem().isEmpty())
@@ -88,12 +81,10 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
         var finding = found.add(
                         "too-few-voters",
                         "The cluster has " + voters + " of " + settings.getVoters() + " wanted voters")
-                .setEvidence("It has " + replicas + " healthy " + (replicas == 1 ? "replica" : "replicas")
-                        + " that could get a vote"
+                .setEvidence("It has " + count(replicas, "healthy replica") + " that could get a vote"
                         + (settings.getPaused() ? ", and managed membership is paused." : "."))
                 .setAdvice((replicas < missing
-                                ? "Start " + (missing - replicas) + " more "
-                                        + (missing - replicas == 1 ? "member" : "members") + " with the usual flags. "
+                                ? "Start " + count(missing - replicas, "more member") + " with the usual flags. "
                                 : "")
                         + "The leader promotes replicas once they have caught up"
                         + (settings.getPaused() ? ", but not while it is paused." : "."));
@@ -118,18 +109,15 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
         var revisions = delete.lastRevision() == delete.afterRevision() + 1
                 ? "in revision " + delete.lastRevision()
                 : "in the revisions " + (delete.afterRevision() + 1) + " to " + delete.lastRevision();
+        var age = duration(Math.max(0, cluster.unixMillis() - delete.unixMillis()));
         var to = "--to " + delete.afterRevision();
         var argument = prefix == null ? "PREFIX" : quoted(prefix);
         found.add(
                         "mass-delete",
                         delete.keys() + " keys were deleted"
                                 + (prefix == null || prefix.isEmpty() ? "" : " under " + prefix))
-                .setEvidence("They were deleted " + revisions
-                        + (delete.unixMillis() == 0
-                                ? ""
-                                : ", " + duration(Math.max(0, cluster.unixMillis() - delete.unixMillis())) + " ago")
-                        + ". The store now has " + cluster.status().getKeys()
-                        + (cluster.status().getKeys() == 1 ? " key." : " keys."))
+                .setEvidence("They were deleted " + revisions + (delete.unixMillis() == 0 ? "" : ", " + age + " ago")
+                        + ". The store now has " + count(cluster.status().getKeys(), "key") + ".")
                 .setAdvice(
                         "If this was a mistake, undo it before the next compaction, which may be an automatic one. The undo also reverts later changes to "
                                 + ("".equals(prefix) ? "all other keys" : "this prefix")
@@ -137,6 +125,10 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                                 + (prefix == null ? " Only a user who may read the prefix sees it here." : ""))
                 .addCommands("actdctl undo "
                         + (prefix != null && prefix.startsWith("-") ? to + " -- " + argument : argument + " " + to));
+    }
+
+    private static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
     }
 
     /** Cuts a prefix before the first byte that an operator could not paste. */
@@ -195,9 +187,7 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                 .findAny()
                 .isPresent()) return;
         // Only the leader compacts automatically.
-        var leader = cluster.observations()
-                .getOrDefault(cluster.status().getLeader(), Observation.NONE)
-                .report();
+        var leader = cluster.of(cluster.status().getLeader()).report();
         var store = leader.getResources();
         boolean never = store.getCompactedRevision() <= 0;
         if (store.getAutoCompaction() || (!never && leader.getUptimeSeconds() < COMPACTION_PERIOD.toSeconds())) return;

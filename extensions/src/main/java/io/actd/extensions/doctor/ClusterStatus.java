@@ -8,7 +8,8 @@ import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.requests.Call;
-import io.actd.requests.cluster.StatusReport;
+import io.actd.requests.Procedure;
+import io.actd.statemachine.operation.UserOperation;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
@@ -19,8 +20,7 @@ import java.util.function.BooleanSupplier;
  * @param caughtUp tells whether this member has applied what was committed before its start
  */
 public record ClusterStatus(ClusterStatusRequest request, String servicePrefix, BooleanSupplier caughtUp)
-        implements StatusReport {
-
+        implements Procedure, UserOperation {
     @Override
     public Policy policy() {
         return Policy.read(

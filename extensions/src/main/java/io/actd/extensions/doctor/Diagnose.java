@@ -4,12 +4,12 @@ import io.actd.extensions.timeline.Observation;
 import io.actd.extensions.timeline.Timeline;
 import io.actd.extensions.timetravel.MassDelete;
 import io.actd.extensions.timetravel.UndoableDeletes;
-import io.actd.protocol.Feature;
 import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.DiagnoseRequest;
 import io.actd.protocol.extension.DiagnoseResponse;
 import io.actd.requests.Call;
-import io.actd.requests.cluster.StatusReport;
+import io.actd.requests.Procedure;
+import io.actd.statemachine.operation.UserOperation;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -20,11 +20,10 @@ public record Diagnose(
         DiagnoseRequest request,
         ClusterStatus clusterStatus,
         Timeline timeline,
-        @Nullable UndoableDeletes undoable) implements StatusReport {
+        @Nullable UndoableDeletes undoable) implements Procedure, UserOperation {
     @Override
     public Policy policy() {
-        return Policy.read(
-                Priority.STATUS, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL_WITHOUT_QUORUM);
+        return clusterStatus.policy();
     }
 
     @Override

@@ -56,7 +56,17 @@ public record Diagnosis(
     }
 
     Observation of(MemberStatus member) {
-        return observations.getOrDefault(member.getMember().getID(), Observation.NONE);
+        return of(member.getMember().getID());
+    }
+
+    Observation of(long id) {
+        return observations.getOrDefault(id, Observation.NONE);
+    }
+
+    List<MemberStatus> voters() {
+        return status.getMembersList().stream()
+                .filter(each -> !each.getMember().getIsLearner())
+                .toList();
     }
 
     Stream<MemberReport> reports() {
@@ -94,11 +104,8 @@ public record Diagnosis(
                         : " A compaction beyond revision " + revision
                                 + " makes the mass delete final. Only if that was intended, compact at revision "
                                 + current + " to free its space."));
-        long compacted = observations
-                .getOrDefault(status.getHeader().getMemberId(), Observation.NONE)
-                .report()
-                .getResources()
-                .getCompactedRevision();
+        long compacted =
+                of(status.getHeader().getMemberId()).report().getResources().getCompactedRevision();
         return revision > compacted ? finding.addCommands("actdctl compaction --physical " + revision) : finding;
     }
 }

@@ -6,8 +6,7 @@ import io.actd.extensions.OpenedMember;
 import io.actd.extensions.timeline.Timeline;
 import io.actd.extensions.timetravel.UndoableDeletes;
 import io.actd.protocol.extension.ClusterStatusRequest;
-import io.actd.protocol.extension.DiagnoseRequest;
-import io.actd.protocol.extension.StatusAuthenticateRequest;
+import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.requests.RpcMethod;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,15 +22,13 @@ public final class DoctorExtension implements Extension {
         var status = new ClusterStatus(
                 noRequest, servicePrefix, () -> opened.join().caughtUp().getAsBoolean());
 
-        setup.addMethod(
-                RpcMethod.of("ClusterStatus", noRequest, request -> status).at("/v3/actd/status"));
-        setup.addMethod(RpcMethod.of(
-                "StatusAuthenticate", StatusAuthenticateRequest.getDefaultInstance(), StatusAuthenticate::new));
+        setup.addMethod(RpcMethod.of(ExtensionGrpc.getClusterStatusMethod(), request -> status)
+                .at("/v3/actd/status"));
+        setup.addMethod(RpcMethod.of(ExtensionGrpc.getStatusAuthenticateMethod(), StatusAuthenticate::new));
         var undoable = setup.find(UndoableDeletes.class).orElse(null);
         setup.find(Timeline.class)
                 .ifPresent(timeline -> setup.addMethod(RpcMethod.of(
-                        "Diagnose",
-                        DiagnoseRequest.getDefaultInstance(),
+                        ExtensionGrpc.getDiagnoseMethod(),
                         request -> new Diagnose(request, status, timeline, undoable))));
     }
 }

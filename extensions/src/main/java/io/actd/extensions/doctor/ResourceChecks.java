@@ -56,12 +56,10 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
     }
 
     private static long meanFsyncMillis(MemberReport report) {
-        long count = report.getSamplesList().stream()
-                .mapToLong(MetricSample::getFsyncs)
-                .sum();
-        double seconds = report.getSamplesList().stream()
-                .mapToDouble(MetricSample::getFsyncSeconds)
-                .sum();
+        var samples = report.getSamplesList();
+        long count = samples.stream().mapToLong(MetricSample::getFsyncs).sum();
+        double seconds =
+                samples.stream().mapToDouble(MetricSample::getFsyncSeconds).sum();
         return count < MIN_FSYNCS ? 0 : Math.round(1000 * seconds / count);
     }
 
@@ -87,9 +85,8 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                 .addCommands("iostat -x 1 5");
         if (member.getMember().getID() != cluster.status().getLeader()) return;
         var endpoints = quoted(String.join(",", member.getMember().getClientURLsList()));
-        cluster.status().getMembersList().stream()
-                .filter(other ->
-                        !other.getMember().getIsLearner() && other.getProblem().isEmpty())
+        cluster.voters().stream()
+                .filter(other -> other.getProblem().isEmpty())
                 .filter(other -> cluster.of(other).hasResponded()
                         && !hasSlowDisk(cluster.of(other).report()))
                 .findFirst()
@@ -145,17 +142,13 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                 .setCritical(left <= 0)
                 .setEvidence("The certificate from " + certificate.getFlag() + " is valid until "
                         + Instant.ofEpochMilli(end) + ".");
+        var file = certificate.getFlag().replace("--", "").replace('-', '_').toUpperCase(Locale.ROOT);
         if (certificate.getFlag().endsWith("auto-tls"))
             finding.setAdvice("Delete the generated certificates, and restart the member.")
                     .addCommands("rm -r DATA_DIR/fixtures");
         else
             finding.setAdvice("Renew it, and replace the file and any key. The member loads them without a restart.")
-                    .addCommands("cp RENEWED_FILE "
-                            + certificate
-                                    .getFlag()
-                                    .replace("--", "")
-                                    .replace('-', '_')
-                                    .toUpperCase(Locale.ROOT));
+                    .addCommands("cp RENEWED_FILE " + file);
     }
 
     /** A busy client is a problem only if the member cannot keep up with it. During an alarm or without a leader, any writer fails. */

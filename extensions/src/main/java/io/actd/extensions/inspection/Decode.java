@@ -11,12 +11,13 @@ import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
 import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.UserOperation;
 
 /**
  * Decodes the Kubernetes objects and the values of Pekko Persistence in the request. It reads nothing from the store, so any user may
  * call it.
  */
-public record Decode(DecodeRequest request) implements Query.WithWorkingMemory {
+public record Decode(DecodeRequest request) implements Query.WithWorkingMemory, UserOperation {
     private static final int MAX_VALUES = 100;
     private static final int MAX_KEY_BYTES = 64;
 
@@ -35,11 +36,6 @@ public record Decode(DecodeRequest request) implements Query.WithWorkingMemory {
         invalid.throwIf(
                 request.getOptions().getFingerprintKey().size() > MAX_KEY_BYTES,
                 "fingerprint_key is longer than " + MAX_KEY_BYTES + " bytes");
-    }
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireUser();
     }
 
     @Override

@@ -3,9 +3,7 @@ package io.actd.extensions.inspection;
 import com.google.protobuf.ByteString;
 import io.actd.extensions.Extension;
 import io.actd.extensions.MemberSetup;
-import io.actd.protocol.extension.DecodeRequest;
-import io.actd.protocol.extension.LeaseListRequest;
-import io.actd.protocol.extension.SearchRequest;
+import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.requests.RpcMethod;
 import java.util.concurrent.Semaphore;
 
@@ -18,12 +16,10 @@ public final class InspectionExtension implements Extension {
         var servicePrefix = ByteString.copyFromUtf8(
                 flags.isDeclared("service-prefix") ? flags.text("service-prefix") : "/services/");
         var permits = new Semaphore(LeaseList.MAX_PERMITS);
-        setup.addMethod(RpcMethod.of("Search", SearchRequest.getDefaultInstance(), Search::new));
-        setup.addMethod(RpcMethod.of("Decode", DecodeRequest.getDefaultInstance(), Decode::new));
+        setup.addMethod(RpcMethod.of(ExtensionGrpc.getSearchMethod(), Search::new));
+        setup.addMethod(RpcMethod.of(ExtensionGrpc.getDecodeMethod(), Decode::new));
         setup.addMethod(RpcMethod.of(
-                        "LeaseList",
-                        LeaseListRequest.getDefaultInstance(),
-                        request -> new LeaseList(request, servicePrefix, permits))
+                        ExtensionGrpc.getLeaseListMethod(), request -> new LeaseList(request, servicePrefix, permits))
                 .at("/v3/actd/leases"));
     }
 }

@@ -8,9 +8,9 @@ import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.LeaseListResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
-import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.UserOperation;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Returns one page of the leases that the caller may read, from this member's state, with the leader's remaining TTLs. */
-public record LeaseList(LeaseListRequest request, ByteString servicePrefix, Semaphore permits) implements Procedure {
+public record LeaseList(LeaseListRequest request, ByteString servicePrefix, Semaphore permits)
+        implements Procedure, UserOperation {
     private static final Duration TTL_TIMEOUT = Duration.ofSeconds(1);
     private static final int BYTES_PER_PERMIT = 2048;
 
@@ -38,11 +39,6 @@ public record LeaseList(LeaseListRequest request, ByteString servicePrefix, Sema
     @Override
     public void validate(RequestLimits limits) {
         LeasePage.validate(request);
-    }
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireUser();
     }
 
     @Override

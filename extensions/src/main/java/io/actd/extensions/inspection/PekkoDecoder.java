@@ -45,8 +45,7 @@ final class PekkoDecoder {
     private static final Pattern EVENT_KEY = Pattern.compile("\0event/[0-9a-f]{16}\\z");
     private static final Pattern SNAPSHOT_KEY = Pattern.compile("\0[0-9a-f]{16}\\z");
 
-    // The tags of PersistentMessage and PersistentPayload in Pekko's MessageFormats.proto: field number << 3 | wire
-    // type.
+    // The tags of PersistentMessage and PersistentPayload in Pekko's MessageFormats.proto: number << 3 | wire type.
     private static final int WRITE_EVENT = 1 << 3 | 2;
     private static final int EVENT_PAYLOAD = 1 << 3 | 2;
     private static final int EVENT_SEQUENCE_NR = 2 << 3;

@@ -20,7 +20,6 @@ final class TextMatcher {
         }
     }
 
-    /** Returns whether the bytes contain the text. */
     boolean occursIn(byte[] bytes) {
         int matched = 0;
         for (int i = 0; i < bytes.length && matched < text.length; i++) matched = advance(matched, lowerCase(bytes[i]));

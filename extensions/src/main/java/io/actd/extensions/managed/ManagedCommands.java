@@ -18,6 +18,7 @@ import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.InternalCommand;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,21 +75,11 @@ final class ManagedCommands {
     }
 
     /** A command of an operator, who needs the root role. */
-    interface OperatorCommand extends Command {
+    interface OperatorCommand extends Command, RootOperation {
         @Override
         default Policy policy() {
             return Policy.write(
                     Priority.ADMIN, AuditKind.ADMIN, Feature.EXTENSIONS, BlockedBy.NONE, Idempotence.IDEMPOTENT);
-        }
-
-        @Override
-        default void authorize(Permissions caller, State state) {
-            caller.requireRoot();
-        }
-
-        @Override
-        default Cost cost(State state) {
-            return Cost.LOOKUP;
         }
     }
 

@@ -6,14 +6,11 @@ import io.actd.extensions.Extension;
 import io.actd.extensions.Flags;
 import io.actd.extensions.MemberSetup;
 import io.actd.persistence.backend.Bucket;
+import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.InternalRaftRequest;
-import io.actd.protocol.api.MemberAddRequest;
-import io.actd.protocol.api.MemberPromoteRequest;
-import io.actd.protocol.api.MemberRemoveRequest;
+import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.ManagedMembership;
-import io.actd.protocol.extension.MemberDrainRequest;
 import io.actd.protocol.extension.MembershipEvent;
-import io.actd.protocol.extension.MembershipSetRequest;
 import io.actd.protocol.extension.MembershipSettings;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.cluster.ClusterChange;
@@ -22,7 +19,7 @@ import io.actd.statemachine.StateExtension;
 import io.actd.statemachine.Table;
 import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.operation.Command;
-import java.util.List;
+import io.grpc.MethodDescriptor;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -36,11 +33,6 @@ public final class ManagedExtension implements Extension, StateExtension {
     static final Bucket BUCKET = Bucket.EXTENSION_14;
 
     private static final Logger log = LoggerFactory.getLogger(ManagedExtension.class);
-
-    @Override
-    public List<StateExtension> state() {
-        return List.of(this);
-    }
 
     @Override
     public NamedBucket bucket() {
@@ -99,24 +91,19 @@ public final class ManagedExtension implements Extension, StateExtension {
 
     private static void addMethods(MemberSetup setup) {
         setup.addMethod(RpcMethod.of(
-                        "MembershipSet",
-                        MembershipSetRequest.getDefaultInstance(),
-                        request -> new ManagedCommands.Configure(request, 0))
+                        ExtensionGrpc.getMembershipSetMethod(), request -> new ManagedCommands.Configure(request, 0))
                 .at("/v3/actd/membership/set"));
-        setup.addMethod(RpcMethod.of(
-                        "MemberDrain",
-                        MemberDrainRequest.getDefaultInstance(),
-                        request -> new ManagedCommands.Drain(request, 0))
-                .at("/v3/actd/member/drain"));
-        setup.addMethod(guarded("MemberAdd", MemberAddRequest.getDefaultInstance(), ClusterChange.Add::new));
         setup.addMethod(
-                guarded("MemberPromote", MemberPromoteRequest.getDefaultInstance(), ClusterChange.Promote::new));
-        setup.addMethod(guarded("MemberRemove", MemberRemoveRequest.getDefaultInstance(), ClusterChange.Remove::new));
+                RpcMethod.of(ExtensionGrpc.getMemberDrainMethod(), request -> new ManagedCommands.Drain(request, 0))
+                        .at("/v3/actd/member/drain"));
+        setup.addMethod(guarded(ClusterGrpc.getMemberAddMethod(), ClusterChange.Add::new));
+        setup.addMethod(guarded(ClusterGrpc.getMemberPromoteMethod(), ClusterChange.Promote::new));
+        setup.addMethod(guarded(ClusterGrpc.getMemberRemoveMethod(), ClusterChange.Remove::new));
     }
 
     private static <Q extends Message> RpcMethod<Q> guarded(
-            String name, Q prototype, Function<Q, ClusterChange> manual) {
-        return RpcMethod.of(name, prototype, manual.andThen(OperatorChange::new));
+            MethodDescriptor<Q, ?> method, Function<Q, ClusterChange> manual) {
+        return RpcMethod.of(method, manual.andThen(OperatorChange::new));
     }
 
     /** Warns if the cluster's settings are not those of the flags. */

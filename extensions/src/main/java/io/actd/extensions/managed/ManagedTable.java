@@ -1,6 +1,5 @@
 package io.actd.extensions.managed;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.cluster.StatusExchange;
 import io.actd.persistence.backend.BufferedBackend;
@@ -39,12 +38,9 @@ public final class ManagedTable implements Table, ConfChangeRules {
         this.cluster = cluster;
         this.backend = backend;
         var stored = backend.get(ManagedExtension.BUCKET, KEY);
-        try {
-            this.current =
-                    stored == null ? ManagedMembership.getDefaultInstance() : ManagedMembership.parseFrom(stored);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("the record of managed membership is unreadable", e);
-        }
+        this.current = stored == null
+                ? ManagedMembership.getDefaultInstance()
+                : RecordCodec.parse(ManagedMembership.parser(), stored, ManagedExtension.BUCKET);
     }
 
     /** Returns the table of a state. Do not keep it, because a snapshot may replace the state. */

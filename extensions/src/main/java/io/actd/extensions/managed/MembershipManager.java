@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Senders: its timer, and Pekko Cluster's events. Limits: one round at a time. On failure: restarted, which restarts the grace periods.
  */
 final class MembershipManager extends AbstractMatchingBehavior<MembershipManager.Command> {
-    /** Messages to this actor. */
     sealed interface Command {}
 
     /** Pekko Cluster has found or lost a process. */

@@ -19,7 +19,6 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * <p>Limits: gives up after {@link #TIMEOUT}. On failure: stopped.
  */
 final class VoteHandover extends AbstractMatchingBehavior<VoteHandover.Command> {
-    /** Messages to this actor. */
     sealed interface Command {}
 
     private record Polled(Membership membership, List<MemberStatus> statuses) implements Command {}

@@ -19,11 +19,9 @@ import java.util.concurrent.CompletionStage;
 /** Calls the services through the {@link io.actd.requests.RequestProcessor}. Stages fail with {@link RpcException}. Thread-safe. */
 record Calls(RequestProcessor processor) {
     /** Calls a unary method whose response has no key-values. Dependent stages may run on an actor's thread. */
-    <Q extends Message, R> CompletionStage<R> unary(RpcMethod<Q> method, Q request, Caller caller, Class<R> type) {
-        return processor.serve(method, request, caller, body -> {
-            body.close();
-            return type.cast(body.message());
-        });
+    <Q extends Message, R extends Message> CompletionStage<R> unary(
+            RpcMethod<Q> method, Q request, Caller caller, Class<R> type) {
+        return processor.serve(method, request, caller, body -> body.toSmall(type));
     }
 
     /**

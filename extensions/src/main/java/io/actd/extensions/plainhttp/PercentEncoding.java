@@ -1,12 +1,17 @@
 package io.actd.extensions.plainhttp;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.google.protobuf.ByteString;
 import io.actd.requests.RpcException;
+import java.net.URLDecoder;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 
-/** Percent-encoding of bytes (RFC 3986 §2.1). The JDK's URL coders work on text, so they would damage keys that are not UTF-8. */
+/** Percent-encoding of bytes (RFC 3986 §2.1). Keys need not be UTF-8, and a plus sign is no space. */
 final class PercentEncoding {
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
+    private static final Pattern MALFORMED = Pattern.compile("%(?!\\p{XDigit}{2})");
 
     private PercentEncoding() {}
 
@@ -16,21 +21,8 @@ final class PercentEncoding {
      * @param text one char for each byte
      */
     static ByteString decode(String text) {
-        var bytes = ByteString.newOutput(text.length());
-        int at = 0;
-        while (at < text.length()) {
-            if (text.charAt(at) != '%') {
-                bytes.write(text.charAt(at++));
-                continue;
-            }
-            if (at + 2 >= text.length()
-                    || !HexFormat.isHexDigit(text.charAt(at + 1))
-                    || !HexFormat.isHexDigit(text.charAt(at + 2)))
-                throw PlainRequest.invalid("malformed percent-encoding; write % as %25");
-            bytes.write(HexFormat.fromHexDigits(text, at + 1, at + 3));
-            at += 3;
-        }
-        return bytes.toByteString();
+        if (MALFORMED.matcher(text).find()) throw PlainRequest.invalid("malformed percent-encoding; write % as %25");
+        return ByteString.copyFrom(URLDecoder.decode(text.replace("+", "%2B"), ISO_8859_1), ISO_8859_1);
     }
 
     /**

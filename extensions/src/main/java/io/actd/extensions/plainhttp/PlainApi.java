@@ -17,8 +17,6 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.SystemMaterializer;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -31,25 +29,15 @@ public final class PlainApi implements HttpHandler {
     public static final String PATH = PlainRequest.PATH;
 
     private final RequestProcessor processor;
-    private final Materializer materializer;
     private final Calls calls;
     private final Writes writes;
 
     PlainApi(RequestProcessor processor) {
-        var system = processor.system();
-        var requestTimeout = system.settings().config().getDuration("actd.api.request-receive-timeout");
         this.processor = processor;
-        this.materializer = SystemMaterializer.get(system).materializer();
         this.calls = new Calls(processor);
-        var tooLarge = GrpcStatus.of(EtcdError.REQUEST_TOO_LARGE);
-        this.writes = new Writes(
-                calls,
-                new BodyReader(
-                        processor.settings().limits().maxRequestBytes(),
-                        tooLarge,
-                        processor.memory(),
-                        requestTimeout,
-                        materializer));
+        int maxBytes = processor.settings().limits().maxRequestBytes();
+        this.writes =
+                new Writes(calls, new BodyReader(processor, maxBytes, GrpcStatus.of(EtcdError.REQUEST_TOO_LARGE)));
     }
 
     @Override
@@ -76,7 +64,7 @@ public final class PlainApi implements HttpHandler {
     private CompletionStage<HttpResponse> route(HttpRequest request) {
         var method = request.method().value();
         if (method.equals("PUT")) return writes.put(new PlainRequest(request));
-        request.discardEntityBytes(materializer);
+        request.discardEntityBytes(processor.system());
         if (!List.of("GET", "HEAD", "DELETE").contains(method)) {
             return CompletableFuture.completedFuture(
                     PlainResponses.text(405, revision(), "actd: method not allowed; to write a key, use PUT")

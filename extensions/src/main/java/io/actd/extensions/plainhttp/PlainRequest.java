@@ -4,10 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import io.actd.grpc.call.Metadata;
 import io.actd.grpc.http.RequestTarget;
-import io.actd.requests.GrpcStatus;
 import io.actd.requests.RpcException;
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +18,6 @@ final class PlainRequest {
     static final String PATH = "/v1/kv/";
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
-    private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
 
     private final HttpRequest http;
     private final ByteString key;
@@ -40,7 +36,7 @@ final class PlainRequest {
     }
 
     static RpcException invalid(String text) {
-        return new RpcException(new GrpcStatus(GrpcStatus.INVALID_ARGUMENT, "actd: " + text));
+        return RpcException.invalid("actd: " + text);
     }
 
     HttpRequest http() {
@@ -89,20 +85,6 @@ final class PlainRequest {
         return Long.parseLong(text);
     }
 
-    Optional<Duration> duration(String name) {
-        if (!has(name)) return Optional.empty();
-        var parts = DURATION.matcher(bytes(name).toStringUtf8());
-        if (!parts.matches()) throw invalid(name + " must be a duration such as 500ms, 30s or 5m");
-        var unit =
-                switch (parts.group(2)) {
-                    case "ms" -> ChronoUnit.MILLIS;
-                    case "s" -> ChronoUnit.SECONDS;
-                    case "m" -> ChronoUnit.MINUTES;
-                    default -> ChronoUnit.HOURS;
-                };
-        return Optional.of(Duration.of(Long.parseLong(parts.group(1)), unit));
-    }
-
     Optional<String> header(String name) {
         return http.getHeader(name).map(HttpHeader::value);
     }
@@ -117,8 +99,7 @@ final class PlainRequest {
     /** The metadata for a call on behalf of this request, without credentials. */
     Metadata metadata() {
         var metadata = new Metadata();
-        // As on the JSON gateway, a certificate does not name the user: it may be a proxy's, or a browser may send it
-        // unasked.
+        // As on the JSON gateway, a certificate names no user. It may be a proxy's, or a browser may send it unasked.
         metadata.add("grpcgateway-accept", "");
         header("traceparent").ifPresent(value -> metadata.add("traceparent", value));
         return metadata;

@@ -25,11 +25,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** Serves PUT and DELETE. A write with conditions is a Txn. Methods may throw {@link RpcException}. */
 record Writes(Calls calls, BodyReader bodies) {
+    private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
+    private static final Map<String, Long> UNIT_MILLIS = Map.of("ms", 1L, "s", 1000L, "m", 60_000L, "h", 3_600_000L);
+
     CompletionStage<HttpResponse> put(PlainRequest request) {
         request.allowOnly("cas", "ttl", "sequential");
         var conditions = conditions(request);
@@ -72,8 +76,7 @@ record Writes(Calls calls, BodyReader bodies) {
         var conditions = conditions(request);
         boolean recurse = request.flag("recurse");
         if (recurse && !conditions.isEmpty()) throw PlainRequest.invalid("a condition cannot be combined with recurse");
-        // The key stays empty even for a prefix, and is rejected: an unset variable in a script must not delete the
-        // whole store.
+        // An empty key is rejected even as a prefix, so that an unset variable in a script cannot delete the store.
         var delete = DeleteRangeRequest.newBuilder()
                 .setKey(request.key())
                 .setRangeEnd(recurse ? KeyRange.ofPrefix(request.key()).end() : ByteString.EMPTY)
@@ -109,8 +112,10 @@ record Writes(Calls calls, BodyReader bodies) {
     private static String ttlSeconds(PlainRequest request) {
         var text = request.bytes("ttl").toStringUtf8();
         if (CharMatcher.inRange('0', '9').matchesAllOf(text)) return text;
-        return Long.toString(
-                request.duration("ttl").orElseThrow().plusMillis(999).toSeconds());
+        var parts = DURATION.matcher(text);
+        if (!parts.matches()) throw PlainRequest.invalid("ttl must be a duration such as 500ms, 30s or 5m");
+        long millis = Long.parseLong(parts.group(1)) * UNIT_MILLIS.getOrDefault(parts.group(2), 0L);
+        return Long.toString(Math.ceilDiv(millis, 1000));
     }
 
     private CompletionStage<Caller> caller(PlainRequest request, Map<String, String> options) {

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param heapBytes an estimate of their heap in the key index
  */
 record HistorySize(long bytes, long heapBytes) {
-    /** No history. */
     static final HistorySize ZERO = new HistorySize(0, 0);
 
     private static final long RECORD_OVERHEAD_BYTES = 64;
@@ -58,12 +57,10 @@ record HistorySize(long bytes, long heapBytes) {
         return size;
     }
 
-    /** Returns the sum. */
     HistorySize plus(HistorySize other) {
         return new HistorySize(bytes + other.bytes, heapBytes + other.heapBytes);
     }
 
-    /** Returns the difference. */
     HistorySize minus(HistorySize other) {
         return new HistorySize(bytes - other.bytes, heapBytes - other.heapBytes);
     }

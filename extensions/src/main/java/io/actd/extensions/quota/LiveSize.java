@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param bytes the lengths of the keys plus the lengths of their values
  */
 record LiveSize(long keys, long bytes) {
-    /** No keys. */
     static final LiveSize ZERO = new LiveSize(0, 0);
 
     /** Returns the size of one key, given its length plus that of its value. */
@@ -33,12 +32,10 @@ record LiveSize(long keys, long bytes) {
         }
     }
 
-    /** Returns the sum. */
     LiveSize plus(LiveSize other) {
         return new LiveSize(keys + other.keys, bytes + other.bytes);
     }
 
-    /** Returns the difference. */
     LiveSize minus(LiveSize other) {
         return new LiveSize(keys - other.keys, bytes - other.bytes);
     }

@@ -8,10 +8,8 @@ import io.actd.grpc.metrics.MetricFamily;
 import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.persistence.backend.Bucket;
 import io.actd.protocol.api.InternalRaftRequest;
-import io.actd.protocol.extension.QuotaListRequest;
-import io.actd.protocol.extension.QuotaSetRequest;
+import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.QuotaUsage;
-import io.actd.protocol.extension.UsageRequest;
 import io.actd.requests.RpcMethod;
 import io.actd.statemachine.ApplyStep;
 import io.actd.statemachine.NamedBucket;
@@ -27,13 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves {@code QuotaSet}, {@code QuotaList} and {@code Usage}, and enforces the quotas. */
 public final class QuotaExtension implements Extension, StateExtension {
-    /** The bucket of the quotas. */
     public static final Bucket BUCKET = Bucket.EXTENSION_11;
-
-    @Override
-    public List<StateExtension> state() {
-        return List.of(this);
-    }
 
     @Override
     public NamedBucket bucket() {
@@ -63,14 +55,12 @@ public final class QuotaExtension implements Extension, StateExtension {
 
     @Override
     public void setUp(MemberSetup setup) {
-        setup.addMethod(RpcMethod.of("QuotaSet", QuotaSetRequest.getDefaultInstance(), QuotaSet::new)
-                .at("/v3/actd/quota/set"));
-        setup.addMethod(RpcMethod.of("QuotaList", QuotaListRequest.getDefaultInstance(), QuotaList::new)
-                .at("/v3/actd/quota/list"));
+        setup.addMethod(
+                RpcMethod.of(ExtensionGrpc.getQuotaSetMethod(), QuotaSet::new).at("/v3/actd/quota/set"));
+        setup.addMethod(
+                RpcMethod.of(ExtensionGrpc.getQuotaListMethod(), QuotaList::new).at("/v3/actd/quota/list"));
         setup.addMethod(RpcMethod.forCaller(
-                "Usage",
-                UsageRequest.getDefaultInstance(),
-                (request, caller) -> new Usage(request, caller.deadlineNanos())));
+                ExtensionGrpc.getUsageMethod(), (request, caller) -> new Usage(request, caller.deadlineNanos())));
         setup.addCallListener(new RoleLimits());
         setup.provide(TenantPrefixes.class, state -> QuotaTable.of(state).prefixes());
         setup.onOpened(member -> registerMetrics(setup.metrics(), member.api().state()));

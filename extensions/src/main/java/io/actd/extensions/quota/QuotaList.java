@@ -7,29 +7,15 @@ import io.actd.protocol.extension.QuotaListResponse;
 import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.UserOperation;
 
 /** Lists the quotas of the prefixes that the caller may read, with their usage, and those of the caller's roles. */
-public record QuotaList(QuotaListRequest request) implements Query {
-
+public record QuotaList(QuotaListRequest request) implements Query, UserOperation {
     @Override
     public Policy policy() {
         var consistency = Consistency.of(request.getSerializable());
         return Policy.read(Priority.ADMIN, AuditKind.READ, Feature.EXTENSIONS, consistency, ServedBy.VOTERS);
-    }
-
-    @Override
-    public void validate(RequestLimits limits) {}
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireUser();
-    }
-
-    @Override
-    public Cost cost(State state) {
-        return Cost.LOOKUP;
     }
 
     @Override

@@ -9,11 +9,12 @@ import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 import java.util.stream.LongStream;
 
 /** Creates, replaces or removes the quota of a prefix or a role. A limit below the current usage is accepted. */
-record QuotaSet(QuotaSetRequest request) implements Command {
+record QuotaSet(QuotaSetRequest request) implements Command, RootOperation {
     /** The number of quotas that a cluster may have. */
     static final int MAX_QUOTAS = 1000;
 
@@ -29,11 +30,6 @@ record QuotaSet(QuotaSetRequest request) implements Command {
     @Override
     public void validate(RequestLimits limits) {
         EtcdError.INVALID_QUOTA.throwIf(!request.hasQuota() && !request.hasRoleQuota(), "quota is not provided");
-    }
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireRoot();
     }
 
     /** A new quota of a prefix counts all keys under it. The two limits above bound the table. */

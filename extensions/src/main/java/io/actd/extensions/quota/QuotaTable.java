@@ -312,7 +312,6 @@ public final class QuotaTable implements Table, WriteListener {
         recentWrites.advanceTo(store.revision());
     }
 
-    /** Returns the table of a state. */
     public static QuotaTable of(State state) {
         return state.table(QuotaTable.class);
     }

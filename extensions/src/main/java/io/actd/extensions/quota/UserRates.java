@@ -3,7 +3,7 @@ package io.actd.extensions.quota;
 import io.actd.protocol.extension.RoleQuota;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,43 +16,22 @@ final class UserRates {
     /** @param limit such as {@code 100 writes per second} */
     record Exceeded(String limit, Duration retryAfter) {}
 
-    private enum Rate {
-        REQUESTS("requests"),
-        WRITES("writes"),
-        WRITE_BYTES("written bytes");
-
-        private final String unit;
-
-        Rate(String unit) {
-            this.unit = unit;
-        }
-
-        long perSecond(RoleQuota limits) {
-            return switch (this) {
-                case REQUESTS -> limits.getMaxRequestsPerSecond();
-                case WRITES -> limits.getMaxWritesPerSecond();
-                case WRITE_BYTES -> limits.getMaxWriteBytesPerSecond();
-            };
-        }
-
-        long tokens(int requestBytes) {
-            return this == WRITE_BYTES ? requestBytes : 1;
-        }
-    }
-
     private static final class TokenBucket {
-        final Rate rate;
+        final String unit;
+        final ToLongFunction<RoleQuota> rate;
         /** The tokens that are missing from a full bucket. */
         double taken;
 
-        TokenBucket(Rate rate) {
+        TokenBucket(String unit, ToLongFunction<RoleQuota> rate) {
+            this.unit = unit;
             this.rate = rate;
         }
     }
 
+    private final TokenBucket requests = new TokenBucket("requests", RoleQuota::getMaxRequestsPerSecond);
+    private final TokenBucket bytes = new TokenBucket("written bytes", RoleQuota::getMaxWriteBytesPerSecond);
     private final List<TokenBucket> all =
-            Stream.of(Rate.values()).map(TokenBucket::new).toList();
-    private final List<TokenBucket> forReads = all.subList(0, 1);
+            List.of(requests, new TokenBucket("writes", RoleQuota::getMaxWritesPerSecond), bytes);
     private long refilledNanos;
 
     UserRates(long nowNanos) {
@@ -68,21 +47,20 @@ final class UserRates {
         refilledNanos += elapsedNanos;
         for (var bucket : all)
             bucket.taken = Math.max(
-                    0, bucket.taken - (double) bucket.rate.perSecond(limits) * elapsedNanos / NANOS_PER_SECOND);
-
-        var needed = writes ? all : forReads;
+                    0, bucket.taken - (double) bucket.rate.applyAsLong(limits) * elapsedNanos / NANOS_PER_SECOND);
+        var needed = writes ? all : List.of(requests);
         Exceeded longest = null;
         for (var bucket : needed) {
-            long limit = bucket.rate.perSecond(limits);
-            double missing = bucket.taken + Math.min(bucket.rate.tokens(requestBytes), limit) - limit;
+            long limit = bucket.rate.applyAsLong(limits);
+            double missing = bucket.taken + Math.min(bucket == bytes ? requestBytes : 1, limit) - limit;
             if (limit == 0 || missing <= 0) continue;
             var wait = Duration.ofMillis((long) Math.ceil(missing * 1000 / limit));
             if (longest == null || wait.compareTo(longest.retryAfter()) > 0)
-                longest = new Exceeded(limit + " " + bucket.rate.unit + " per second", wait);
+                longest = new Exceeded(limit + " " + bucket.unit + " per second", wait);
         }
         if (longest != null) return longest;
         for (var bucket : needed) {
-            if (bucket.rate.perSecond(limits) > 0) bucket.taken += (double) bucket.rate.tokens(requestBytes);
+            if (bucket.rate.applyAsLong(limits) > 0) bucket.taken += bucket == bytes ? requestBytes : 1;
         }
         return null;
     }

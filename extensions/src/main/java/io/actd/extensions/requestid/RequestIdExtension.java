@@ -16,13 +16,7 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** Deduplicates the commands whose policy says {@code DEDUPLICATED}. A member without it ignores request IDs, as etcd does. */
 public final class RequestIdExtension implements Extension, StateExtension {
-    /** The bucket of the results. */
     public static final Bucket BUCKET = Bucket.EXTENSION_12;
-
-    @Override
-    public List<StateExtension> state() {
-        return List.of(this);
-    }
 
     @Override
     public NamedBucket bucket() {

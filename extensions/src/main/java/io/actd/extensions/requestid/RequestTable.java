@@ -109,7 +109,6 @@ public final class RequestTable implements Table {
         this.backend = backend;
     }
 
-    /** Returns the table of a state. */
     public static RequestTable of(State state) {
         return state.table(RequestTable.class);
     }

@@ -6,31 +6,15 @@ import io.actd.protocol.extension.ClientActivityRequest;
 import io.actd.protocol.extension.ClientActivityResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
-import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
-import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.RootOperation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Reports the busiest clients and the slowest requests of a member. It waits in no queue, and needs no quorum. */
-record ClientActivity(ClientActivityRequest request, Timeline timeline) implements Procedure {
-
+record ClientActivity(ClientActivityRequest request, Timeline timeline) implements Procedure, RootOperation {
     @Override
     public Policy policy() {
         return Policy.read(Priority.ADMIN, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
-    }
-
-    @Override
-    public void validate(RequestLimits limits) {}
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireRoot();
-    }
-
-    @Override
-    public Cost cost(State state) {
-        return Cost.LOOKUP;
     }
 
     @Override

@@ -48,7 +48,6 @@ final class RecentActivity implements CallListener {
         if (rejected) client.addRejection();
     }
 
-    /** Reads the clock. */
     long nanoTime() {
         return clock.getAsLong();
     }

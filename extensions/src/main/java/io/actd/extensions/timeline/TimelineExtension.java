@@ -2,7 +2,7 @@ package io.actd.extensions.timeline;
 
 import io.actd.extensions.Extension;
 import io.actd.extensions.MemberSetup;
-import io.actd.protocol.extension.ClientActivityRequest;
+import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.requests.RpcMethod;
 
 /** Records events, samples and the activity of clients. It serves ClientActivity, and offers a {@link Timeline} to the doctor. */
@@ -15,11 +15,9 @@ public final class TimelineExtension implements Extension {
         setup.addMemberListener(timeline::onEvent);
         setup.addCallListener(activity);
         new ActivityGauges(setup.metrics(), activity).register();
-        setup.addMethod(RpcMethod.of(
-                        "ClientActivity",
-                        ClientActivityRequest.getDefaultInstance(),
-                        request -> new ClientActivity(request, timeline))
-                .at("/v3/actd/clients"));
+        setup.addMethod(
+                RpcMethod.of(ExtensionGrpc.getClientActivityMethod(), request -> new ClientActivity(request, timeline))
+                        .at("/v3/actd/clients"));
         setup.onOpened(member -> {
             timeline.connect(member);
             new Sampler(timeline, member, setup.metrics(), setup.environment()).start();

@@ -21,7 +21,6 @@ public final class FirstEvents {
         if (list.isEmpty() || (bytes <= RangeHistory.PAGE_BYTES && list.size() < limit)) list.add(event);
     }
 
-    /** Returns the events that were kept. */
     public List<Event> list() {
         return list;
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -145,23 +146,15 @@ final class RangeHistory {
     private List<RevisionCounter> firstRevisions(long after, long to, Filter filter, boolean newestFirst, int limit) {
         Comparator<Long> order = newestFirst ? Comparator.reverseOrder() : Comparator.naturalOrder();
         var best = new TreeMap<Long, RevisionCounter>(order);
-        for (var keys = newestFirst ? slice.descending() : slice.ascending(); keys.next(); ) {
-            var history = keys.history();
-            int first = history.find(after) + 1;
-            int last = history.find(to);
-            if (first > last || filter.excluded.matches(keys.key())) continue;
-            for (int i = 0; i <= last - first; i++) {
-                int at = newestFirst ? last - i : first + i;
-                if (filter.deletesOnly && !history.isTombstone(at)) continue;
-                long revision = history.main(at);
-                if (best.size() == limit && order.compare(revision, best.lastKey()) > 0) break;
-                var change = new Change(new Position(revision, history.sub(at)), history, at);
-                var key = keys.key();
-                best.computeIfAbsent(revision, absent -> new RevisionCounter(change, key))
-                        .add(change, key);
-                if (best.size() > limit) best.pollLastEntry();
-            }
-        }
+        visit(after, to, filter, newestFirst, (change, keys) -> {
+            long revision = change.position.main;
+            if (best.size() == limit && order.compare(revision, best.lastKey()) > 0) return false;
+            var key = keys.key();
+            best.computeIfAbsent(revision, absent -> new RevisionCounter(change, key))
+                    .add(change, key);
+            if (best.size() > limit) best.pollLastEntry();
+            return true;
+        });
         return List.copyOf(best.values());
     }
 
@@ -196,23 +189,32 @@ final class RangeHistory {
         Comparator<Change> ascending = Comparator.comparing(Change::position);
         var order = newestFirst ? ascending.reversed() : ascending;
         var best = new PriorityQueue<>(order.reversed());
+        visit(after.main - 1, before.main, filter, newestFirst, (change, keys) -> {
+            if (change.position.compareTo(after) <= 0 || change.position.compareTo(before) >= 0) return true;
+            if (best.size() == limit && order.compare(change, Objects.requireNonNull(best.peek())) > 0) return false;
+            best.add(change);
+            if (best.size() > limit) best.remove();
+            return true;
+        });
+        return best.stream().sorted(order).toList();
+    }
+
+    /** Passes the changes in {@code (after, to]} to the visitor, key by key. If it returns false, the rest of that key is skipped. */
+    private void visit(
+            long after, long to, Filter filter, boolean newestFirst, BiPredicate<Change, KeySlice.Cursor> visitor) {
         // Keys are often written in ascending order; then this direction finds the best changes first.
         for (var keys = newestFirst ? slice.descending() : slice.ascending(); keys.next(); ) {
             var history = keys.history();
-            int first = history.find(after.main - 1) + 1;
-            int last = history.find(before.main);
+            int first = history.find(after) + 1;
+            int last = history.find(to);
             if (first > last || filter.excluded.matches(keys.key())) continue;
             for (int i = 0; i <= last - first; i++) {
                 int at = newestFirst ? last - i : first + i;
                 if (filter.deletesOnly && !history.isTombstone(at)) continue;
-                var change = new Change(new Position(history.main(at), history.sub(at)), history, at);
-                if (change.position.compareTo(after) <= 0 || change.position.compareTo(before) >= 0) continue;
-                if (best.size() == limit && order.compare(change, Objects.requireNonNull(best.peek())) > 0) break;
-                best.add(change);
-                if (best.size() > limit) best.remove();
+                if (!visitor.test(new Change(new Position(history.main(at), history.sub(at)), history, at), keys))
+                    break;
             }
         }
-        return best.stream().sorted(order).toList();
     }
 
     /** Returns the first key that was put or deleted after a revision, or null if there is none. */

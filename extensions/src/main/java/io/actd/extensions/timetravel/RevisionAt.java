@@ -6,27 +6,18 @@ import io.actd.protocol.extension.RevisionAtRequest;
 import io.actd.protocol.extension.RevisionAtResponse;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.UserOperation;
 import java.time.Instant;
 
 /**
  * Returns the revision that was current at a time; for a future time, the current one. Fails with
  * {@link EtcdError#TIME_COMPACTED} or {@link EtcdError#TIME_UNKNOWN} if that revision cannot be read or is not known.
  */
-public record RevisionAt(RevisionAtRequest request) implements Query {
-
+public record RevisionAt(RevisionAtRequest request) implements Query, UserOperation {
     @Override
     public Policy policy() {
         return Changes.policy(request.getSerializable());
-    }
-
-    @Override
-    public void validate(RequestLimits limits) {}
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireUser();
     }
 
     @Override

@@ -192,7 +192,6 @@ final class RevisionTimes implements Table {
         return 0;
     }
 
-    /** Returns the table of a state. */
     static RevisionTimes of(State state) {
         return state.table(RevisionTimes.class);
     }

@@ -5,8 +5,7 @@ import io.actd.extensions.MemberSetup;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.mvcc.WriteListener;
 import io.actd.protocol.api.InternalRaftRequest;
-import io.actd.protocol.extension.ChangesRequest;
-import io.actd.protocol.extension.RevisionAtRequest;
+import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.requests.Caller;
 import io.actd.requests.RpcMethod;
@@ -15,18 +14,12 @@ import io.actd.statemachine.StateExtension;
 import io.actd.statemachine.Table;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
-import java.util.List;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code RevisionAt}, {@code Changes} and {@code Undo}, and provides {@link UndoableDeletes}. */
 public final class TimeTravelExtension implements Extension, StateExtension {
     static final Bucket BUCKET = Bucket.EXTENSION_13;
-
-    @Override
-    public List<StateExtension> state() {
-        return List.of(this);
-    }
 
     @Override
     public NamedBucket bucket() {
@@ -55,9 +48,9 @@ public final class TimeTravelExtension implements Extension, StateExtension {
 
     @Override
     public void setUp(MemberSetup setup) {
-        setup.addMethod(RpcMethod.of("RevisionAt", RevisionAtRequest.getDefaultInstance(), RevisionAt::new));
-        setup.addMethod(RpcMethod.of("Changes", ChangesRequest.getDefaultInstance(), Changes::new));
-        setup.addMethod(RpcMethod.forCaller("Undo", UndoRequest.getDefaultInstance(), TimeTravelExtension::undo));
+        setup.addMethod(RpcMethod.of(ExtensionGrpc.getRevisionAtMethod(), RevisionAt::new));
+        setup.addMethod(RpcMethod.of(ExtensionGrpc.getChangesMethod(), Changes::new));
+        setup.addMethod(RpcMethod.forCaller(ExtensionGrpc.getUndoMethod(), TimeTravelExtension::undo));
         setup.provide(UndoableDeletes.class, new UndoableDeletes());
     }
 

@@ -38,7 +38,7 @@ class AuditFileTest {
     @Test
     void rotation_keepsEveryLineIntact() throws Exception {
         try (var audit = open(dir.resolve("audit.json").toString(), false)) {
-            for (int i = 0; i < 5000; i++) audit.write(LINE, LINE.length);
+            for (int i = 0; i < 5000; i++) audit.write(LINE);
         }
         try (var files = Files.list(dir)) {
             var all = files.toList();
@@ -73,10 +73,10 @@ class AuditFileTest {
         var file = dir.resolve("audit.json");
         var link = Files.createSymbolicLink(dir.resolve("link"), file);
         try (var audit = open(link.toString(), false)) {
-            audit.write(LINE, LINE.length);
+            audit.write(LINE);
             while (Files.size(file) == 0) LockSupport.parkNanos(1_000_000);
             Files.move(file, dir.resolve("moved"));
-            audit.write(LINE, LINE.length);
+            audit.write(LINE);
         }
         assertEquals(LINE.length, Files.size(file));
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
@@ -85,12 +85,12 @@ class AuditFileTest {
     @Test
     void fullDisk_dropsAndCountsLines() throws Exception {
         try (var audit = open("/dev/full", false)) {
-            for (int i = 0; i < 20_000; i++) audit.write(LINE, LINE.length);
+            for (int i = 0; i < 20_000; i++) audit.write(LINE);
             assertTrue(audit.dropped() > 0);
             assertTrue(audit.awaitCapacity().isDone());
         }
         var closed = open("/dev/full", true);
-        closed.write(LINE, LINE.length);
+        closed.write(LINE);
         closed.close();
         assertEquals(1, closed.dropped());
     }
@@ -102,7 +102,7 @@ class AuditFileTest {
         try (var reader =
                         new RandomAccessFile(pipe.toFile(), "rw"); // unlike "r", does not block until there is a writer
                 var audit = open(pipe.toString(), true)) {
-            while (audit.awaitCapacity().isDone()) audit.write(LINE, LINE.length);
+            while (audit.awaitCapacity().isDone()) audit.write(LINE);
             var capacity = audit.awaitCapacity();
             assertFalse(capacity.isDone());
             Thread.ofPlatform().daemon().start(() -> drain(reader));

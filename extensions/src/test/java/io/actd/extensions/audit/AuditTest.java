@@ -67,8 +67,8 @@ class AuditTest {
         private volatile CompletableFuture<?> capacity = CompletableFuture.completedFuture(null);
 
         @Override
-        public void write(byte[] line, int length) {
-            all.add(new String(line, 0, length, StandardCharsets.UTF_8));
+        public void write(byte[] line) {
+            all.add(new String(line, StandardCharsets.UTF_8));
         }
 
         @Override

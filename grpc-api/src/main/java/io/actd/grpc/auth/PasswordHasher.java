@@ -33,12 +33,9 @@ public final class PasswordHasher implements Passwords {
     public PasswordHasher(int cost) {
         this.cost = cost;
         int threadCount = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
+        var threads = Thread.ofPlatform().daemon().name("actd-passwords").factory();
         var executor = new ThreadPoolExecutor(
-                threadCount, threadCount, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    var thread = new Thread(task, "actd-passwords");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                threadCount, threadCount, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
         executor.allowCoreThreadTimeOut(true);
         this.pool = new FairPool(threadCount, executor, Clock.system());
     }

@@ -63,6 +63,11 @@ public final class Exchanges {
         return new Caller.Origin(address.orElse(null), null, null);
     }
 
+    /** Returns the value of a header, or "" if the request does not have it. */
+    public static String header(HttpRequest request, String name) {
+        return request.getHeader(name).map(header -> header.value()).orElse("");
+    }
+
     /** Runs an action when the response has been sent or the client has gone. Only actd's server does that. */
     public static void onClose(HttpRequest request, Runnable action) {
         var lifetime = origin(request).lifetime();

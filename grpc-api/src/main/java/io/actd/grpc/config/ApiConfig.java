@@ -27,7 +27,6 @@ public record ApiConfig(
     /** The maximum number of concurrent calls on one connection. */
     public static final int MAX_STREAMS = 16_384;
 
-    /** Makes an immutable copy of the features. */
     public ApiConfig {
         features = Set.copyOf(features);
     }
@@ -74,7 +73,6 @@ public record ApiConfig(
      * @param hostWhitelist the host names that are served without TLS; empty or {@code *} for all (spec OP-78)
      */
     public record HttpAccess(Set<String> corsOrigins, Set<String> hostWhitelist) {
-        /** Makes immutable copies of the sets. */
         public HttpAccess {
             corsOrigins = Set.copyOf(corsOrigins);
             hostWhitelist = Set.copyOf(hostWhitelist);

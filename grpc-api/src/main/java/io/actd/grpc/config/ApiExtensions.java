@@ -18,7 +18,6 @@ public record ApiExtensions(
     /** For a member that has only what etcd has. */
     public static final ApiExtensions NONE = new ApiExtensions(RpcMethods.with(List.of()), List.of(), List.of());
 
-    /** Makes immutable copies of the lists. */
     public ApiExtensions {
         callListeners = List.copyOf(callListeners);
         httpHandlers = List.copyOf(httpHandlers);

@@ -11,7 +11,6 @@ import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.service.RpcMethods;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -29,19 +28,15 @@ public final class Gateway {
 
     private final RequestProcessor processor;
     private final Map<String, RpcMethod<?>> routes;
-    private final Materializer materializer;
 
     private final RequestBodyReader bodies;
     private final JsonStreams streams;
 
-    /** @param requestTimeout how long a request may take to arrive completely */
-    public Gateway(RequestProcessor processor, RpcMethods methods, Materializer materializer, Duration requestTimeout) {
+    public Gateway(RequestProcessor processor, RpcMethods methods, Materializer materializer) {
         this.processor = processor;
         this.routes = Routes.of(methods);
-        this.materializer = materializer;
-        this.bodies = new RequestBodyReader(
-                processor.settings().limits().maxReceiveBytes(), processor.memory(), requestTimeout, materializer);
-        this.streams = new JsonStreams(processor, bodies);
+        this.bodies = new RequestBodyReader(processor);
+        this.streams = new JsonStreams(processor, bodies, materializer);
     }
 
     /** The OpenAPI document of the methods served here. */
@@ -59,18 +54,15 @@ public final class Gateway {
             var method = routes.get(path);
             if (method == null) throw new RpcException(NOT_FOUND);
             var socket = request.getAttribute(Exchanges.UPGRADE);
-            if (socket.isPresent()) {
-                var response = WebSocket.open(
-                        socket.get(), request, (frames, caller) -> streams.serveWebSocket(method, frames, caller));
-                return CompletableFuture.completedFuture(response);
-            }
+            if (socket.isPresent())
+                return CompletableFuture.completedFuture(streams.openWebSocket(method, request, socket.get()));
             if (!isPost(request)) throw new RpcException(WRONG_METHOD);
             var headers = JsonHeaders.of(request, new Metadata());
             return method.descriptor().isServerStreaming()
                     ? streams.serve(method, request, headers)
                     : unary(method, request, headers);
         } catch (RpcException failure) {
-            request.discardEntityBytes(materializer);
+            request.discardEntityBytes(processor.system());
             return CompletableFuture.completedFuture(JsonResponses.failed(failure.status(), false));
         }
     }

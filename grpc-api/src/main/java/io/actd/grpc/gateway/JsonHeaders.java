@@ -1,5 +1,7 @@
 package io.actd.grpc.gateway;
 
+import static io.actd.requests.RpcException.invalid;
+
 import io.actd.grpc.call.Metadata;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
@@ -73,9 +75,5 @@ record JsonHeaders(Caller caller, boolean trailers) {
                     .collect(Collectors.joining("-"));
             throw invalid("invalid binary header " + displayed + ": illegal base64 data at input byte " + at);
         }
-    }
-
-    private static RpcException invalid(String text) {
-        return new RpcException(new GrpcStatus(GrpcStatus.INVALID_ARGUMENT, text));
     }
 }

@@ -1,5 +1,7 @@
 package io.actd.grpc.gateway;
 
+import static io.actd.requests.RpcException.invalid;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -13,7 +15,6 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.grpc.call.NestedMessageCounter;
-import io.actd.requests.GrpcStatus;
 import io.actd.requests.RpcException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -86,10 +87,6 @@ final class JsonReader {
 
     private static boolean isSpace(byte b) {
         return b == ' ' || b == '\n' || b == '\r' || b == '\t';
-    }
-
-    private static RpcException invalid(String text) {
-        return new RpcException(new GrpcStatus(GrpcStatus.INVALID_ARGUMENT, text));
     }
 
     /** Reads the fields of a message, from after the opening brace to the closing brace. */

@@ -3,6 +3,7 @@ package io.actd.grpc.gateway;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.StreamedBody;
 import io.actd.requests.GrpcStatus;
+import io.grpc.Status;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -22,27 +23,6 @@ final class JsonResponses {
     private static final HttpHeader TRAILER = RawHeader.create("Trailer", "Grpc-Trailer-Content-Type");
     private static final List<HttpHeader> TRAILERS =
             List.of(RawHeader.create("Grpc-Trailer-Content-Type", "application/grpc"));
-
-    /** HTTP statuses, indexed by gRPC code (spec errors.md §10). */
-    private static final StatusCode[] STATUS = {
-        StatusCodes.OK,
-        StatusCodes.custom(499, "Client Closed Request", "", false, true),
-        StatusCodes.INTERNAL_SERVER_ERROR,
-        StatusCodes.BAD_REQUEST,
-        StatusCodes.GATEWAY_TIMEOUT,
-        StatusCodes.NOT_FOUND,
-        StatusCodes.CONFLICT,
-        StatusCodes.FORBIDDEN,
-        StatusCodes.TOO_MANY_REQUESTS,
-        StatusCodes.BAD_REQUEST,
-        StatusCodes.CONFLICT,
-        StatusCodes.BAD_REQUEST,
-        StatusCodes.NOT_IMPLEMENTED,
-        StatusCodes.INTERNAL_SERVER_ERROR,
-        StatusCodes.SERVICE_UNAVAILABLE,
-        StatusCodes.INTERNAL_SERVER_ERROR,
-        StatusCodes.UNAUTHORIZED
-    };
 
     private JsonResponses() {}
 
@@ -81,9 +61,27 @@ final class JsonResponses {
     }
 
     private static HttpResponse failed(GrpcStatus status) {
-        var response = Exchanges.withRetryHint(HttpResponse.create().withStatus(STATUS[status.code()]), status);
+        var response = Exchanges.withRetryHint(HttpResponse.create().withStatus(httpStatus(status.code())), status);
         return status.code() == GrpcStatus.UNAUTHENTICATED
                 ? response.addHeader(RawHeader.create("WWW-Authenticate", status.message()))
                 : response;
+    }
+
+    /** Spec errors.md §10. */
+    private static StatusCode httpStatus(int grpcCode) {
+        return switch (Status.fromCodeValue(grpcCode).getCode()) {
+            case OK -> StatusCodes.OK;
+            case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> StatusCodes.BAD_REQUEST;
+            case UNAUTHENTICATED -> StatusCodes.UNAUTHORIZED;
+            case PERMISSION_DENIED -> StatusCodes.FORBIDDEN;
+            case NOT_FOUND -> StatusCodes.NOT_FOUND;
+            case ALREADY_EXISTS, ABORTED -> StatusCodes.CONFLICT;
+            case RESOURCE_EXHAUSTED -> StatusCodes.TOO_MANY_REQUESTS;
+            case CANCELLED -> StatusCodes.custom(499, "Client Closed Request", "", false, true);
+            case UNKNOWN, INTERNAL, DATA_LOSS -> StatusCodes.INTERNAL_SERVER_ERROR;
+            case UNIMPLEMENTED -> StatusCodes.NOT_IMPLEMENTED;
+            case UNAVAILABLE -> StatusCodes.SERVICE_UNAVAILABLE;
+            case DEADLINE_EXCEEDED -> StatusCodes.GATEWAY_TIMEOUT;
+        };
     }
 }

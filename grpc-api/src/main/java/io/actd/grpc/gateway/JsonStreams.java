@@ -2,6 +2,7 @@ package io.actd.grpc.gateway;
 
 import com.google.protobuf.Message;
 import io.actd.grpc.call.Exchanges;
+import io.actd.grpc.call.Metadata;
 import io.actd.grpc.call.StreamedBody;
 import io.actd.requests.Caller;
 import io.actd.requests.RequestProcessor;
@@ -17,13 +18,17 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Serves streaming calls, with one line of JSON for each response (spec wire.md §8.3). */
-record JsonStreams(RequestProcessor processor, RequestBodyReader bodies) {
+record JsonStreams(RequestProcessor processor, RequestBodyReader bodies, Materializer materializer) {
+    private static final String BEARER = "Bearer";
+    private static final String COOKIE = "token=";
+
     <Q extends Message> CompletionStage<HttpResponse> serve(
             RpcMethod<Q> method, HttpRequest request, JsonHeaders headers) {
         if (method.descriptor().isClientStreaming()) {
@@ -44,7 +49,7 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies) {
                 .viaMat(KillSwitches.single(), Keep.right())
                 .prefixAndTail(1)
                 .toMat(Sink.head(), Keep.both())
-                .run(bodies.materializer());
+                .run(materializer);
         Exchanges.onClose(request, running.first()::shutdown);
         return running.second().handle((started, failure) -> {
             if (failure != null)
@@ -66,7 +71,7 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies) {
 
     /** Writes one line for each response. If the stream fails, its error is the last line. */
     private Source<ChunkStreamPart, NotUsed> write(Source<ResponseBody, NotUsed> responses, ResponseSink sink) {
-        return new ResponseWriter(sink, JsonLines.INSTANCE, bodies.materializer())
+        return new ResponseWriter(sink, JsonLines.INSTANCE, materializer)
                 .writeAll(responses)
                 .collectType(ChunkStreamPart.class)
                 .recover(new PFBuilder<Throwable, ChunkStreamPart>()
@@ -75,8 +80,24 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies) {
                         .build());
     }
 
+    /** Accepts a WebSocket, which has one value in each frame. The token may also be in its subprotocols or in a cookie. */
+    HttpResponse openWebSocket(RpcMethod<?> method, HttpRequest request, Exchanges.Upgrade upgrade) {
+        var protocols = upgrade.subprotocols();
+        var metadata = new Metadata();
+        boolean bearer = protocols.size() == 2 && protocols.getFirst().equals(BEARER);
+        if (bearer) metadata.add("token", protocols.getLast());
+        for (var cookie : Exchanges.header(request, "Cookie").split("; *", -1)) {
+            if (cookie.startsWith(COOKIE)) metadata.add("token", cookie.substring(COOKIE.length()));
+        }
+        var caller = JsonHeaders.of(request, metadata).caller();
+        var session = new Exchanges.WebSocketSession(
+                frames -> serveWebSocket(method, frames, caller), bearer ? BEARER : null);
+        return HttpResponse.create().withStatus(101).addAttribute(Exchanges.WEB_SOCKET, session);
+    }
+
     /** A WebSocket serves only streams. A unary call is ignored, because its response would come after its client has gone. */
-    <Q extends Message> StreamedBody serveWebSocket(RpcMethod<Q> method, Source<ByteString, ?> frames, Caller caller) {
+    private <Q extends Message> StreamedBody serveWebSocket(
+            RpcMethod<Q> method, Source<ByteString, ?> frames, Caller caller) {
         if (!method.descriptor().isServerStreaming()) return sink -> frames.collectType(ChunkStreamPart.class);
         var messages = bodies.messages(frames, method.parser(), caller);
         var wanted = method.descriptor().isClientStreaming() ? messages : messages.take(1);

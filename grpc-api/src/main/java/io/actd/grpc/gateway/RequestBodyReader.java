@@ -7,29 +7,21 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
+import io.actd.requests.RequestProcessor;
 import io.actd.requests.RpcException;
-import io.actd.requests.memory.ClientMemory;
-import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Graph;
-import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.javadsl.JsonFraming;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/**
- * Reads messages from request bodies, up to a size limit. Fails with {@link RpcException}.
- *
- * @param maxBytes the largest accepted message, measured in its protobuf encoding
- * @param memory accounts for bodies that arrive in chunks
- * @param requestTimeout how long a body may take to arrive completely
- */
-record RequestBodyReader(int maxBytes, ClientMemory memory, Duration requestTimeout, Materializer materializer) {
+/** Reads messages from request bodies, up to a size limit. Fails with {@link RpcException}. */
+record RequestBodyReader(RequestProcessor processor) {
     /** Malformed client input is not a server error, so it is not logged. */
     private static final Attributes NO_LOG =
             Attributes.createLogLevels(Attributes.logLevelOff(), Attributes.logLevelOff(), Attributes.logLevelOff());
@@ -38,22 +30,22 @@ record RequestBodyReader(int maxBytes, ClientMemory memory, Duration requestTime
     private static final int JSON_OVERHEAD = 4;
 
     private int maxJsonBytes() {
-        return (int) Math.min(Integer.MAX_VALUE, (long) JSON_OVERHEAD * maxBytes);
+        return (int) Math.min(
+                Integer.MAX_VALUE,
+                (long) JSON_OVERHEAD * processor.settings().limits().maxReceiveBytes());
     }
 
     CompletionStage<ByteString> readFully(HttpRequest request, Caller caller) {
         var tooLarge = new GrpcStatus(
                 GrpcStatus.RESOURCE_EXHAUSTED, "actd: received JSON larger than max (" + maxJsonBytes() + " bytes)");
-        return new BodyReader(maxJsonBytes(), tooLarge, memory, requestTimeout, materializer).read(request, caller);
+        return new BodyReader(processor, maxJsonBytes(), tooLarge).read(request, caller);
     }
 
     <Q extends Message> Q message(ByteString json, Parser<Q> parser) {
         var message = JsonReader.read(json.toArrayUnsafe(), parser);
         int bytes = message.getSerializedSize();
-        if (bytes > maxBytes) {
-            var text = "grpc: received message larger than max (" + bytes + " vs. " + maxBytes + ")";
-            throw new RpcException(new GrpcStatus(GrpcStatus.RESOURCE_EXHAUSTED, text));
-        }
+        int maxBytes = processor.settings().limits().maxReceiveBytes();
+        if (bytes > maxBytes) throw new RpcException(GrpcStatus.messageTooLarge(bytes, maxBytes));
         return message;
     }
 
@@ -63,7 +55,7 @@ record RequestBodyReader(int maxBytes, ClientMemory memory, Duration requestTime
      */
     <Q extends Message> Source<Q, NotUsed> messages(Source<ByteString, ?> body, Parser<Q> parser, Caller caller) {
         var buffered = new ScannerMemory(
-                caller.memory(MemoryBudgets.Budget.REQUESTS, memory).reserve());
+                caller.memory(MemoryBudgets.Budget.REQUESTS, processor.memory()).reserve());
         return body.map(buffered::add)
                 .via(JsonFraming.objectScanner(maxJsonBytes()))
                 .map(json -> message(buffered.remove(json), parser))

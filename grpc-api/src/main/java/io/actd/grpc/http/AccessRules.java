@@ -1,5 +1,7 @@
 package io.actd.grpc.http;
 
+import static io.actd.grpc.call.Exchanges.header;
+
 import java.util.Arrays;
 import java.util.Set;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -54,11 +56,6 @@ record AccessRules(Set<String> origins, Set<String> hosts) {
     private static String originOf(Uri uri) {
         int defaultPort = uri.getScheme().equals("https") ? 443 : 80;
         return uri.getScheme() + "://" + uri.host() + (uri.port() == defaultPort ? "" : ":" + uri.port());
-    }
-
-    /** Returns "" if the request has no such header. */
-    static String header(HttpRequest request, String name) {
-        return request.getHeader(name).map(header -> header.value()).orElse("");
     }
 
     /** Adds the CORS headers if the request's origin is listed. */

@@ -26,7 +26,6 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.SslSessionInfo;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.japi.function.Function;
-import org.apache.pekko.stream.Materializer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,11 +41,9 @@ public final class HttpEndpoints {
 
     private final RequestProcessor processor;
     private final ApiConfig config;
-    private final Materializer materializer;
     private final AccessRules access;
     private final @Nullable Gateway gateway;
     private final List<HttpHandler> handlers;
-    private final boolean clientCertAuth;
     private final Function<HttpRequest, CompletionStage<HttpResponse>> routes;
 
     /**
@@ -59,30 +56,25 @@ public final class HttpEndpoints {
             RequestProcessor processor,
             ApiConfig config,
             ApiMetrics metrics,
-            Materializer materializer,
             @Nullable Gateway gateway,
             List<HttpHandler> handlers,
             BooleanSupplier serving) {
         this.gateway = gateway;
         this.handlers = handlers;
-        this.clientCertAuth = config.auth().clientCertAuth();
         this.processor = processor;
         this.config = config;
-        this.materializer = materializer;
         this.access = new AccessRules(
                 config.httpAccess().corsOrigins(), config.httpAccess().hostWhitelist());
-        this.routes = route(metrics, serving).handler(materializer.system());
+        this.routes = route(metrics, serving).handler(processor.system());
     }
 
     private Route route(ApiMetrics metrics, BooleanSupplier serving) {
-        var health = new HealthEndpoint(processor, metrics, serving);
         var exposition = new MetricsEndpoint(metrics);
         return concat(
-                path("health", () -> onlyGet(health::route)),
-                new ProbeEndpoints(processor, metrics, serving).route(),
+                new HealthEndpoints(processor, metrics, serving).route(),
                 path("metrics", () -> extractRequest(request -> complete(exposition.get(request)))),
                 path("version", () -> onlyGet(() -> complete(version()))),
-                path(segment("debug").slash("vars"), () -> onlyGet(() -> complete(DebugVarsEndpoint.get()))),
+                path(segment("debug").slash("vars"), () -> onlyGet(() -> complete(MetricsEndpoint.debugVars()))),
                 gateway == null ? reject() : gatewayPages(gateway),
                 complete(HttpResponses.notFound()));
     }
@@ -94,17 +86,13 @@ public final class HttpEndpoints {
 
     /** Returns the endpoints of a port that serves only health, version and metrics. */
     public static HttpEndpoints withoutGateway(
-            RequestProcessor processor,
-            ApiConfig config,
-            ApiMetrics metrics,
-            Materializer materializer,
-            BooleanSupplier serving) {
-        return new HttpEndpoints(processor, config, metrics, materializer, null, List.of(), serving);
+            RequestProcessor processor, ApiConfig config, ApiMetrics metrics, BooleanSupplier serving) {
+        return new HttpEndpoints(processor, config, metrics, null, List.of(), serving);
     }
 
     /** Returns the response of {@code /health} and the probes while the member is starting. */
     public static HttpResponse starting(String reason) {
-        return HealthEndpoint.body(reason);
+        return HealthEndpoints.body(reason);
     }
 
     /** Serves a request. Invalid requests get an error response; they never fail the stage. */
@@ -126,7 +114,9 @@ public final class HttpEndpoints {
      * wire.md §8.6).
      */
     private boolean usesCommonNameOnGateway(HttpRequest request) {
-        if (gateway == null || !clientCertAuth || !processor.info().authEnabled()) return false;
+        if (gateway == null
+                || !config.auth().clientCertAuth()
+                || !processor.info().authEnabled()) return false;
         var handler = handlerOf(request, RequestTarget.raw(request));
         return (handler != null
                         ? handler.authenticates()
@@ -149,7 +139,7 @@ public final class HttpEndpoints {
         if (redirectLocation != null && handlerOf(request, redirectLocation) == null)
             return completed(request, HttpResponses.redirect(redirectLocation, withLink));
         if (gateway != null && target.path().startsWith("/v3/")) return gateway.handle(request, target.path());
-        request.discardEntityBytes(materializer);
+        request.discardEntityBytes(processor.system());
         try {
             return routes.apply(request.withEntity(HttpEntities.EMPTY));
         } catch (Exception e) {
@@ -171,7 +161,7 @@ public final class HttpEndpoints {
     }
 
     private CompletionStage<HttpResponse> completed(HttpRequest request, HttpResponse response) {
-        request.discardEntityBytes(materializer);
+        request.discardEntityBytes(processor.system());
         return CompletableFuture.completedFuture(response);
     }
 }

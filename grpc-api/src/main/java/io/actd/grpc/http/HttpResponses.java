@@ -4,8 +4,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
 import static org.apache.pekko.http.javadsl.server.Directives.get;
 
-import java.util.LinkedHashMap;
-import java.util.List;
+import com.google.common.base.Splitter;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -20,19 +19,22 @@ import org.apache.pekko.http.javadsl.server.Route;
 
 /** Builds the responses that the HTTP endpoints have in common. */
 public final class HttpResponses {
-    static final ContentType JSON_UTF8 = type("application", "json", "charset", "utf-8");
+    static final ContentType JSON_UTF8 = type("application/json; charset=utf-8");
 
     private static final HttpHeader NO_SNIFFING = RawHeader.create("X-Content-Type-Options", "nosniff");
-    private static final ContentType TEXT = type("text", "plain", "charset", "utf-8");
-    private static final ContentType HTML = type("text", "html", "charset", "utf-8");
+    private static final ContentType TEXT = type("text/plain; charset=utf-8");
+    private static final ContentType HTML = type("text/html; charset=utf-8");
 
     private HttpResponses() {}
 
     /** Rendered verbatim, because pekko-http writes charsets in upper case and some clients compare the string. */
-    public static ContentType type(String main, String sub, String... parameters) {
-        Map<String, String> named = new LinkedHashMap<>();
-        for (int i = 0; i < parameters.length; i += 2) named.put(parameters[i], parameters[i + 1]);
-        return MediaTypes.customBinary(main, sub, true, named, false).toContentType();
+    public static ContentType type(String text) {
+        var parts = text.split("/|; ", 3);
+        Map<String, String> parameters = parts.length < 3
+                ? Map.of()
+                : Splitter.on("; ").withKeyValueSeparator('=').split(parts[2]);
+        return MediaTypes.customBinary(parts[0], parts[1], true, parameters, false)
+                .toContentType();
     }
 
     static HttpResponse text(int status, String body) {
@@ -68,8 +70,7 @@ public final class HttpResponses {
 
     /** Spec OP-70. */
     public static HttpResponse methodNotAllowed() {
-        return plainText(StatusCodes.METHOD_NOT_ALLOWED.intValue(), "Method Not Allowed\n")
-                .addHeaders(List.<HttpHeader>of(RawHeader.create("Allow", "GET")));
+        return plainText(405, "Method Not Allowed\n").addHeader(RawHeader.create("Allow", "GET"));
     }
 
     /** A temporary redirect; with {@code withLink}, the body has an HTML link. */

@@ -1,9 +1,12 @@
 package io.actd.grpc.http;
 
+import static io.actd.grpc.call.Exchanges.header;
+
 import io.actd.grpc.metrics.ApiMetrics;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.util.zip.GZIPOutputStream;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -14,28 +17,44 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 /** {@code /metrics}: Prometheus text, or protobuf if the client asks for it; compressed if the client accepts that. */
 record MetricsEndpoint(ApiMetrics metrics) {
     private static final ContentType PROMETHEUS =
-            HttpResponses.type("text", "plain", "version", "0.0.4", "charset", "utf-8", "escaping", "underscores");
+            HttpResponses.type("text/plain; version=0.0.4; charset=utf-8; escaping=underscores");
 
     private static final ContentType PROTOBUF = HttpResponses.type(
-            "application",
-            "vnd.google.protobuf",
-            "proto",
-            "io.prometheus.client.MetricFamily",
-            "encoding",
-            "delimited",
-            "escaping",
-            "underscores");
+            "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited; escaping=underscores");
 
     HttpResponse get(HttpRequest request) {
-        boolean protobuf = AccessRules.header(request, "Accept").contains("io.prometheus.client.MetricFamily");
+        boolean protobuf = header(request, "Accept").contains("io.prometheus.client.MetricFamily");
         var type = protobuf ? PROTOBUF : PROMETHEUS;
         var bytes = metrics.exposition(protobuf ? ApiMetrics.Format.PROTOBUF : ApiMetrics.Format.TEXT);
         if (bytes == null) return HttpResponses.notFound();
-        boolean gzip = AccessRules.header(request, "Accept-Encoding").contains("gzip");
+        boolean gzip = header(request, "Accept-Encoding").contains("gzip");
         if (!gzip) return HttpResponse.create().withEntity(HttpEntities.create(type, bytes));
         return HttpResponse.create()
                 .addHeader(RawHeader.create("Content-Encoding", "gzip"))
                 .withEntity(HttpEntities.create(type, compressed(bytes)));
+    }
+
+    /** {@code /debug/vars}: memory statistics in the format of Go's {@code expvar}, which tools read. */
+    static HttpResponse debugVars() {
+        var memory = ManagementFactory.getMemoryMXBean();
+        var heap = memory.getHeapMemoryUsage();
+        long collections = 0;
+        long pauseMillis = 0;
+        for (var collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+            collections += collector.getCollectionCount();
+            pauseMillis += collector.getCollectionTime();
+        }
+        return HttpResponses.json(
+                HttpResponses.JSON_UTF8,
+                "{\"memstats\":{\"Alloc\":%d,\"HeapAlloc\":%d,\"HeapSys\":%d,\"Sys\":%d,\"NumGC\":%d,\"PauseTotalNs\":%d}}\n"
+                        .formatted(
+                                heap.getUsed(),
+                                heap.getUsed(),
+                                heap.getCommitted(),
+                                heap.getCommitted()
+                                        + memory.getNonHeapMemoryUsage().getCommitted(),
+                                collections,
+                                pauseMillis * 1_000_000));
     }
 
     private static byte[] compressed(byte[] bytes) {

@@ -1,5 +1,7 @@
 package io.actd.grpc.http;
 
+import static io.actd.grpc.call.Exchanges.header;
+
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -7,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +26,7 @@ public record RequestTarget(String path, String query) {
 
     /** Returns the path and the query, neither decoded nor normalized. */
     public static String raw(HttpRequest request) {
-        var raw = ORIGIN.matcher(request.getHeader("raw-request-uri")
-                        .map(HttpHeader::value)
-                        .orElse(""))
-                .replaceFirst("");
+        var raw = ORIGIN.matcher(header(request, "raw-request-uri")).replaceFirst("");
         return raw.startsWith("/") ? raw : request.getUri().getPathString() + query(request);
     }
 

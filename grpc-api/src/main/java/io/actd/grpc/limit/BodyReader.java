@@ -4,37 +4,38 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
+import io.actd.requests.RequestProcessor;
 import io.actd.requests.RpcException;
-import io.actd.requests.memory.ClientMemory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 
 /**
  * Reads the whole body of an HTTP request, within limits of size, memory and time.
  *
  * @param tooLarge the error for a body of more than {@code maxBytes}
- * @param memory accounts for bodies that arrive in chunks
- * @param requestTimeout how long a body may take to arrive completely
  */
-public record BodyReader(
-        int maxBytes, GrpcStatus tooLarge, ClientMemory memory, Duration requestTimeout, Materializer materializer) {
+public record BodyReader(RequestProcessor processor, int maxBytes, GrpcStatus tooLarge) {
+    /** Returns how long a body, or a message of a stream, may take to arrive completely. */
+    public static Duration timeout(RequestProcessor processor) {
+        return processor.system().settings().config().getDuration("actd.api.request-receive-timeout");
+    }
+
     /** Returns the body. The stage fails with {@link RpcException}. */
     public CompletionStage<ByteString> read(HttpRequest request, Caller caller) {
         if (request.entity() instanceof HttpEntity.Strict strict
                 && strict.getData().length() <= maxBytes) {
             return CompletableFuture.completedFuture(strict.getData());
         }
-        var collector = new BodyCollector(maxBytes, caller.memory(MemoryBudgets.Budget.REQUESTS, memory));
+        var collector = new BodyCollector(maxBytes, caller.memory(MemoryBudgets.Budget.REQUESTS, processor.memory()));
         return request.entity()
                 .getDataBytes()
-                .completionTimeout(requestTimeout)
-                .runForeach(collector::add, materializer)
+                .completionTimeout(timeout(processor))
+                .runForeach(collector::add, processor.system())
                 .handle((done, failure) -> {
                     var bytes = collector.buffer.bytes();
                     collector.buffer.clear();

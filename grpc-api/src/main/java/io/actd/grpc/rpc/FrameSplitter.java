@@ -3,16 +3,14 @@ package io.actd.grpc.rpc;
 import io.actd.grpc.limit.RequestBuffer;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
+import io.actd.requests.FlowStage;
 import io.actd.requests.RpcException;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.FlowShape;
-import org.apache.pekko.stream.Inlet;
-import org.apache.pekko.stream.Outlet;
-import org.apache.pekko.stream.stage.AbstractInOutHandler;
-import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.InHandler;
+import org.apache.pekko.stream.stage.OutHandler;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +22,10 @@ import org.jspecify.annotations.Nullable;
  * An invalid frame fails the outlet with {@link RpcException}. After that, and after downstream has cancelled, the body
  * is still read and discarded up to a limit, because some clients read no response until they have sent their request.
  */
-public final class FrameSplitter extends GraphStage<FlowShape<ByteString, ByteString>> {
+public final class FrameSplitter extends FlowStage<ByteString, ByteString> {
     /** How much of a rejected body is discarded before the stream is reset. */
     private static final long MAX_DISCARDED_BYTES = 16L << 20;
 
-    private final Inlet<ByteString> in = Inlet.create("FrameSplitter.in");
-    private final Outlet<ByteString> out = Outlet.create("FrameSplitter.out");
-    private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
     private final String encoding;
     private final int maxBytes;
     private final long maxMessages;
@@ -55,16 +50,11 @@ public final class FrameSplitter extends GraphStage<FlowShape<ByteString, ByteSt
     }
 
     @Override
-    public FlowShape<ByteString, ByteString> shape() {
-        return shape;
-    }
-
-    @Override
     public GraphStageLogic createLogic(Attributes attributes) {
         return new Logic();
     }
 
-    private final class Logic extends TimerGraphStageLogic {
+    private final class Logic extends TimerGraphStageLogic implements InHandler, OutHandler {
         private static final int UNKNOWN = -1;
         private static final String TIMER = "timeout";
 
@@ -79,30 +69,28 @@ public final class FrameSplitter extends GraphStage<FlowShape<ByteString, ByteSt
 
         Logic() {
             super(shape);
-            var handler = new AbstractInOutHandler() {
-                @Override
-                public void onPush() {
-                    receive(grab(in));
-                }
+            setHandlers(in, out, this);
+        }
 
-                @Override
-                public void onPull() {
-                    advance();
-                }
+        @Override
+        public void onPush() {
+            receive(grab(in));
+        }
 
-                @Override
-                public void onUpstreamFinish() {
-                    if (rejected) completeStage();
-                    else if (isAvailable(out)) advance();
-                }
+        @Override
+        public void onPull() {
+            advance();
+        }
 
-                @Override
-                public void onDownstreamFinish(Throwable cause) {
-                    discardRest();
-                }
-            };
-            setHandler(in, handler);
-            setHandler(out, handler);
+        @Override
+        public void onUpstreamFinish() {
+            if (rejected) completeStage();
+            else if (isAvailable(out)) advance();
+        }
+
+        @Override
+        public void onDownstreamFinish(Throwable cause) {
+            discardRest();
         }
 
         private void receive(ByteString bytes) {

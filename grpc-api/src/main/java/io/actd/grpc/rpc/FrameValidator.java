@@ -45,11 +45,7 @@ public final class FrameValidator {
     /** Returns the length that the prefix declares, checked against the limit before the message is awaited. */
     static long checkedLength(ByteString frame, int maxBytes) {
         long length = declaredLength(frame);
-        if (length > maxBytes) {
-            throw new RpcException(new GrpcStatus(
-                    GrpcStatus.RESOURCE_EXHAUSTED,
-                    "grpc: received message larger than max (" + length + " vs. " + maxBytes + ")"));
-        }
+        if (length > maxBytes) throw new RpcException(GrpcStatus.messageTooLarge(length, maxBytes));
         return length;
     }
 

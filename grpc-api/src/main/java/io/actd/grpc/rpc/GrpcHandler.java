@@ -1,8 +1,10 @@
 package io.actd.grpc.rpc;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.ImmutableList;
 import com.google.protobuf.Message;
 import io.actd.grpc.call.Exchanges;
+import io.actd.grpc.limit.BodyReader;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.Auth;
@@ -22,7 +24,6 @@ import io.actd.requests.RequestProcessor;
 import io.actd.requests.ResponseWriter;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
-import io.actd.requests.memory.ClientMemory;
 import io.actd.requests.service.RpcMethods;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +42,6 @@ import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
-import org.apache.pekko.http.scaladsl.model.Uri;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
@@ -80,7 +80,6 @@ public final class GrpcHandler {
     private final SharedKillSwitch shutdown = KillSwitches.shared("health");
     private final int maxBytes;
     private final Materializer materializer;
-    private final ClientMemory memory;
     private final Executor inflater;
 
     private final Duration requestTimeout;
@@ -90,23 +89,15 @@ public final class GrpcHandler {
     private final Supplier<Function<org.apache.pekko.http.javadsl.model.HttpRequest, CompletionStage<HttpResponse>>>
             reflection;
 
-    /**
-     * @param serving whether all client ports accept connections
-     * @param requestTimeout how long a message may take to arrive completely
-     */
+    /** @param serving whether all client ports accept connections */
     public GrpcHandler(
-            RequestProcessor processor,
-            RpcMethods methods,
-            Materializer materializer,
-            BooleanSupplier serving,
-            Duration requestTimeout) {
-        this.requestTimeout = requestTimeout;
+            RequestProcessor processor, RpcMethods methods, Materializer materializer, BooleanSupplier serving) {
+        this.requestTimeout = BodyReader.timeout(processor);
         this.serving = serving;
         this.processor = processor;
         this.methods = methods;
         this.maxBytes = processor.settings().limits().maxReceiveBytes();
         this.materializer = materializer;
-        this.memory = processor.memory();
         this.inflater = materializer.system().dispatchers().lookup("actd.lists-dispatcher");
 
         this.marshalling = new Marshalling(materializer);
@@ -116,19 +107,14 @@ public final class GrpcHandler {
     }
 
     private MemoryBudgets.Share memory(HttpRequest request, MemoryBudgets.Budget budget) {
-        return Objects.requireNonNullElse(Exchanges.origin(request).memory(), memory)
+        return Objects.requireNonNullElse(Exchanges.origin(request).memory(), processor.memory())
                 .of(budget);
-    }
-
-    /** The address of the client, for the log. */
-    private static Object client(HttpRequest request) {
-        return Objects.requireNonNullElse(Exchanges.origin(request).address(), "");
     }
 
     /** True if the path names a method, whatever the content type says. */
     public boolean hasMethod(HttpRequest request) {
-        return methods.of(segment(request.uri().path(), 0))
-                .containsKey(segment(request.uri().path(), 1));
+        var names = ImmutableList.copyOf(request.getUri().pathSegments());
+        return names.size() >= 2 && methods.of(names.get(0)).containsKey(names.get(1));
     }
 
     /** Serves a gRPC request. Never throws, and the stage never fails. */
@@ -144,10 +130,10 @@ public final class GrpcHandler {
 
     private CompletionStage<HttpResponse> route(HttpRequest request) {
         var path = request.uri().path();
-        var serviceName = segment(path, 0);
-        var methodName = segment(path, 1);
-        if (serviceName.isEmpty() || methodName.isEmpty() || path.length() != 4)
-            throw unknown("malformed method name: \"" + path + "\"");
+        var names = ImmutableList.copyOf(request.getUri().pathSegments());
+        if (names.size() != 2 || path.length() != 4) throw unknown("malformed method name: \"" + path + "\"");
+        var serviceName = names.get(0);
+        var methodName = names.get(1);
         if (serviceName.equals(REFLECTION) && methodName.equals("ServerReflectionInfo")) return reflect(request);
         if (serviceName.equals(Health.name)) return health(request);
         var service = methods.of(serviceName);
@@ -181,8 +167,7 @@ public final class GrpcHandler {
     private <Q extends Message> HttpResponse stream(RpcMethod<Q> method, HttpRequest request, GrpcHeaders headers) {
         var requests = frames(request, headers.encoding(), maxBytes, Long.MAX_VALUE)
                 .map(frame -> marshalling.unmarshal(frame, method.parser()));
-        // pekko-grpc marshals each message, except for watch events and the pages of a range, which are encoded
-        // already.
+        // Watch events and the pages of a range are encoded already. pekko-grpc marshals all other messages.
         if (!method.equals(RpcMethods.WATCH) && !method.equals(RpcMethods.RANGE_STREAM))
             return marshalling.marshalStream(processor.serve(method, requests, headers.caller()));
         var responses = processor.serveToWriter(method, requests, headers.caller());
@@ -267,24 +252,14 @@ public final class GrpcHandler {
                         memory(request, MemoryBudgets.Budget.REQUESTS),
                         requestTimeout))
                 .mapError(TimeoutException.class, e -> {
-                    processor.limits().onExceeded(Limit.BODY, client(request));
+                    Object client =
+                            Objects.requireNonNullElse(Exchanges.origin(request).address(), "");
+                    processor.limits().onExceeded(Limit.BODY, client);
                     return new RpcException(EtcdError.DEADLINE_EXCEEDED);
                 });
     }
 
     private static RpcException unknown(String text) {
         return new RpcException(GrpcStatus.unimplemented(text));
-    }
-
-    /** The n-th segment of {@code /a/b}, without building strings: the path is a list of slashes and segments. */
-    private static String segment(Uri.Path path, int n) {
-        var rest = path;
-        for (int i = 0; i <= n; i++) {
-            if (!rest.startsWithSlash()) return "";
-            rest = rest.tail();
-            if (i == n) return rest.startsWithSegment() ? (String) rest.head() : "";
-            if (rest.startsWithSegment()) rest = rest.tail();
-        }
-        return "";
     }
 }

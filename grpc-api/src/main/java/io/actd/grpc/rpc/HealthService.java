@@ -6,6 +6,7 @@ import io.actd.protocol.health.Health;
 import io.actd.protocol.health.HealthCheckRequest;
 import io.actd.protocol.health.HealthCheckResponse;
 import io.actd.protocol.health.HealthCheckResponse.ServingStatus;
+import io.actd.protocol.health.HealthGrpc;
 import io.actd.protocol.health.HealthListRequest;
 import io.actd.protocol.health.HealthListResponse;
 import io.actd.requests.Call;
@@ -20,6 +21,7 @@ import io.actd.requests.StreamOperation;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
+import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -37,25 +39,27 @@ record HealthService(RequestProcessor processor, Caller caller, BooleanSupplier 
 
     @Override
     public CompletionStage<HealthCheckResponse> check(HealthCheckRequest request) {
-        return processor.serve(method("Check", request), request, caller, body -> (HealthCheckResponse) body.message());
+        return processor.serve(method(HealthGrpc.getCheckMethod(), request), request, caller, body ->
+                (HealthCheckResponse) body.message());
     }
 
     @Override
     public CompletionStage<HealthListResponse> list(HealthListRequest request) {
-        return processor.serve(method("List", request), request, caller, body -> HealthListResponse.newBuilder()
-                .putStatuses("", (HealthCheckResponse) body.message())
-                .build());
+        return processor.serve(
+                method(HealthGrpc.getListMethod(), request), request, caller, body -> HealthListResponse.newBuilder()
+                        .putStatuses("", (HealthCheckResponse) body.message())
+                        .build());
     }
 
     @Override
     public Source<HealthCheckResponse, NotUsed> watch(HealthCheckRequest request) {
         return processor
-                .serve(method("Watch", request), Source.single(request), caller)
+                .serve(method(HealthGrpc.getWatchMethod(), request), Source.single(request), caller)
                 .map(body -> (HealthCheckResponse) body.message());
     }
 
-    private <Q extends Message> RpcMethod<Q> method(String name, Q request) {
-        return RpcMethod.of(name, request, same -> new Report(request, this));
+    private <Q extends Message> RpcMethod<Q> method(MethodDescriptor<Q, ?> method, Q request) {
+        return RpcMethod.of(method, empty -> new Report(request, this));
     }
 
     private static HealthCheckResponse response(ServingStatus status) {

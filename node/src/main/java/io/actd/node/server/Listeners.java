@@ -45,7 +45,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.stream.SystemMaterializer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,12 +128,7 @@ final class Listeners {
     RequestProcessor bindMember(MemberApi member) {
         var processor = ApiServer.processor(system, member, apiConfig, metrics.api());
         metrics.bindClients(processor);
-        endpoints = HttpEndpoints.withoutGateway(
-                processor,
-                apiConfig,
-                metrics.api(),
-                SystemMaterializer.get(system).materializer(),
-                this::isServing);
+        endpoints = HttpEndpoints.withoutGateway(processor, apiConfig, metrics.api(), this::isServing);
         return processor;
     }
 

@@ -26,7 +26,6 @@ public record HashPassword(Message request, String password, Function<String, Op
     /** bcrypt would silently truncate longer passwords. */
     private static final int MAX_PASSWORD_BYTES = 72;
 
-    /** Returns the operation for a UserAdd. */
     public static Operation userAdd(AuthUserAddRequest request) {
         Function<String, Operation> add = hash -> new UserCommands.Add(
                 request.toBuilder().clearPassword().setHashedPassword(hash).build());

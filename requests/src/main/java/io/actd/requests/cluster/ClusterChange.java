@@ -21,26 +21,15 @@ import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.extension.TransferLeadershipRequest;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
-import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
-import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.RootOperation;
 import java.util.concurrent.CompletionStage;
 
 /** A change to the cluster, which needs root. A response with members lists them as they are afterwards (spec M-1, M-12). */
-public interface ClusterChange extends Procedure {
+public interface ClusterChange extends Procedure, RootOperation {
     @Override
     default Policy policy() {
         return Policy.write(Priority.ADMIN, AuditKind.ADMIN, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
-    }
-
-    @Override
-    default void authorize(Permissions caller, State state) {
-        caller.requireRoot();
-    }
-
-    @Override
-    default Cost cost(State state) {
-        return Cost.LOOKUP;
     }
 
     /** The change may be applied here or on the leader, so the response gets this member's header. */
@@ -82,9 +71,6 @@ public interface ClusterChange extends Procedure {
     record Remove(MemberRemoveRequest request) implements ClusterChange {
 
         @Override
-        public void validate(RequestLimits limits) {}
-
-        @Override
         public CompletionStage<Message> execute(Call call) {
             return apply(new MemberChange.Remove(request.getID()), call, MemberRemoveResponse.newBuilder());
         }
@@ -109,9 +95,6 @@ public interface ClusterChange extends Procedure {
     record Promote(MemberPromoteRequest request) implements ClusterChange {
 
         @Override
-        public void validate(RequestLimits limits) {}
-
-        @Override
         public CompletionStage<Message> execute(Call call) {
             return apply(new MemberChange.Promote(request.getID()), call, MemberPromoteResponse.newBuilder());
         }
@@ -126,9 +109,6 @@ public interface ClusterChange extends Procedure {
         }
 
         @Override
-        public void validate(RequestLimits limits) {}
-
-        @Override
         public CompletionStage<Message> execute(Call call) {
             return ResponseCallback.ask(
                     callback -> call.member().forwardLeadershipTransfer(request.getTargetId(), callback),
@@ -138,9 +118,6 @@ public interface ClusterChange extends Procedure {
 
     /** Only the leader serves it (spec MT-12). */
     record MoveLeader(MoveLeaderRequest request) implements ClusterChange {
-
-        @Override
-        public void validate(RequestLimits limits) {}
 
         @Override
         public CompletionStage<Message> execute(Call call) {

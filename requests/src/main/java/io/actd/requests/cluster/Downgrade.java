@@ -10,12 +10,14 @@ import io.actd.protocol.membership.DowngradeInfoSetRequest;
 import io.actd.requests.Call;
 import io.actd.statemachine.cluster.ClusterCommands;
 import io.actd.statemachine.cluster.ClusterTable;
-import io.actd.statemachine.operation.RequestLimits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
-/** Validates, starts or cancels a downgrade of the version that the cluster reports (spec MT-16). */
+/**
+ * Validates, starts or cancels a downgrade of the version that the cluster reports (spec MT-16). As in etcd, the request is validated
+ * only after the permission is checked.
+ */
 public record Downgrade(DowngradeRequest request) implements ClusterChange {
     /** {@code 3.6} or {@code 3.6.0}, the latter with an optional suffix as in {@code 3.6.0-rc.1}. */
     private static final Pattern VERSION =
@@ -25,10 +27,6 @@ public record Downgrade(DowngradeRequest request) implements ClusterChange {
     public Policy policy() {
         return ClusterChange.super.policy().with(Consistency.LINEARIZABLE);
     }
-
-    /** As in etcd, the request is validated only after the permission is checked. */
-    @Override
-    public void validate(RequestLimits limits) {}
 
     @Override
     public CompletionStage<DowngradeResponse> execute(Call call) {

@@ -8,77 +8,51 @@ import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.requests.Call;
-import io.actd.requests.Caller;
 import io.actd.requests.Procedure;
-import io.actd.statemachine.operation.Operation;
-import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
-import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.UserOperation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A report for any authenticated user, which needs neither a leader nor a quorum. */
-public interface StatusReport extends Procedure {
+/**
+ * The status of this member, which needs neither a leader nor a quorum (spec MT-9, MT-10).
+ *
+ * @param asksForRequestIds see {@link RequestId#SUPPORTED_SUFFIX}
+ */
+public record StatusReport(StatusRequest request, boolean asksForRequestIds) implements Procedure, UserOperation {
     @Override
-    default void validate(RequestLimits limits) {}
-
-    @Override
-    default void authorize(Permissions caller, State state) {
-        caller.requireUser();
+    public Policy policy() {
+        var feature = asksForRequestIds ? Feature.EXTENSIONS : Feature.ETCD;
+        return Policy.read(Priority.STATUS, AuditKind.ADMIN, feature, Consistency.SERIALIZABLE, ServedBy.ALL);
     }
 
     @Override
-    default Cost cost(State state) {
-        return Cost.LOOKUP;
-    }
-
-    /**
-     * Status (spec MT-9, MT-10).
-     *
-     * @param asksForRequestIds see {@link RequestId#SUPPORTED_SUFFIX}
-     */
-    record OfMember(StatusRequest request, boolean asksForRequestIds) implements StatusReport {
-        /** Returns the operation for a client's request. */
-        public static Operation of(StatusRequest request, Caller caller) {
-            return new OfMember(request, caller.requestId() != null);
+    public CompletionStage<StatusResponse> execute(Call call) {
+        var settings = call.processor().settings();
+        var state = call.member().state();
+        var raft = call.member().status();
+        var response = StatusResponse.newBuilder()
+                .setHeader(call.state().header())
+                .setVersion(settings.serverVersion())
+                .setDbSize(state.maintenance().dbSizeBytes())
+                .setDbSizeInUse(state.maintenance().dbSizeInUseBytes())
+                .setDbSizeQuota(Math.max(0, settings.limits().quotaBytes()))
+                .setLeader(raft.leader())
+                .setRaftIndex(raft.commitIndex())
+                .setRaftTerm(raft.term())
+                .setRaftAppliedIndex(state.appliedIndex())
+                .setIsLearner(call.member().isLearner())
+                .setDowngradeInfo(state.members().downgradeInfo());
+        var storage = state.members().storageVersion();
+        boolean confirms = asksForRequestIds && state.knowsField(InternalRaftRequest.CLIENT_REQUEST_ID_FIELD_NUMBER);
+        if (storage != null) response.setStorageVersion(storage + (confirms ? RequestId.SUPPORTED_SUFFIX : ""));
+        if (!raft.hasLeader()) response.addErrors(EtcdError.NO_LEADER.text());
+        var error = call.member().serviceError();
+        if (error != null) response.addErrors(error.text());
+        for (var alarm : state.alarms().active(AlarmType.NONE)) {
+            long id = alarm.getMemberID();
+            response.addErrors(
+                    (id == 0 ? "" : "memberID:" + Long.toUnsignedString(id) + " ") + "alarm:" + alarm.getAlarm());
         }
-
-        @Override
-        public Policy policy() {
-            var feature = asksForRequestIds ? Feature.EXTENSIONS : Feature.ETCD;
-            return Policy.read(Priority.STATUS, AuditKind.ADMIN, feature, Consistency.SERIALIZABLE, ServedBy.ALL);
-        }
-
-        @Override
-        public CompletionStage<StatusResponse> execute(Call call) {
-            var settings = call.processor().settings();
-            var state = call.member().state();
-            var raft = call.member().status();
-            var response = StatusResponse.newBuilder()
-                    .setHeader(call.state().header())
-                    .setVersion(settings.serverVersion())
-                    .setDbSize(state.maintenance().dbSizeBytes())
-                    .setDbSizeInUse(state.maintenance().dbSizeInUseBytes())
-                    .setDbSizeQuota(Math.max(0, settings.limits().quotaBytes()))
-                    .setLeader(raft.leader())
-                    .setRaftIndex(raft.commitIndex())
-                    .setRaftTerm(raft.term())
-                    .setRaftAppliedIndex(state.appliedIndex())
-                    .setIsLearner(call.member().isLearner())
-                    .setDowngradeInfo(state.members().downgradeInfo());
-            var storage = state.members().storageVersion();
-            boolean confirms =
-                    asksForRequestIds && state.knowsField(InternalRaftRequest.CLIENT_REQUEST_ID_FIELD_NUMBER);
-            if (storage != null) response.setStorageVersion(storage + (confirms ? RequestId.SUPPORTED_SUFFIX : ""));
-            if (!raft.hasLeader()) response.addErrors(EtcdError.NO_LEADER.text());
-            var error = call.member().serviceError();
-            if (error != null) response.addErrors(error.text());
-            for (var alarm : state.alarms().active(AlarmType.NONE)) {
-                long id = alarm.getMemberID();
-                response.addErrors(
-                        (id == 0 ? "" : "memberID:" + Long.toUnsignedString(id) + " ") + "alarm:" + alarm.getAlarm());
-            }
-            return CompletableFuture.completedFuture(response.build());
-        }
+        return CompletableFuture.completedFuture(response.build());
     }
 }

@@ -12,6 +12,7 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.requests.Call;
+import io.actd.requests.FlowStage;
 import io.actd.requests.Limit;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcException;
@@ -26,13 +27,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.FlowShape;
-import org.apache.pekko.stream.Inlet;
-import org.apache.pekko.stream.Outlet;
-import org.apache.pekko.stream.stage.AbstractInOutHandler;
 import org.apache.pekko.stream.stage.AsyncCallback;
-import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.InHandler;
+import org.apache.pekko.stream.stage.OutHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The client's half-close does not close the stream (spec W-34). However the RPC terminates, the actor receives
  * {@link WatchStream.Closed} once, even if it is created only afterwards.
  */
-final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>> {
+final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
     private static final int MAX_UNACKNOWLEDGED = 16;
 
     /** Heap of an idle stream: its actor, its stages, and its queued cancel and progress requests. */
@@ -54,9 +52,6 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
     /** Heap of a watch in its stream and in the hub, without its keys. */
     private static final long WATCH_BYTES = 640;
 
-    private final Inlet<WatchRequest> in = Inlet.create("WatchBridge.in");
-    private final Outlet<ResponseBody> out = Outlet.create("WatchBridge.out");
-    private final FlowShape<WatchRequest, ResponseBody> shape = FlowShape.of(in, out);
     private final Call call;
     private final Client client;
     private final Function<List<ResponseBody>, CompletableFuture<Void>> writer;
@@ -85,16 +80,11 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
     }
 
     @Override
-    public FlowShape<WatchRequest, ResponseBody> shape() {
-        return shape;
-    }
-
-    @Override
     public GraphStageLogic createLogic(Attributes attributes) {
         return new Logic();
     }
 
-    private final class Logic extends GraphStageLogic implements WatchResponseSink {
+    private final class Logic extends GraphStageLogic implements InHandler, OutHandler, WatchResponseSink {
         private final CompletableFuture<ActorRef<WatchStream.Command>> opened = new CompletableFuture<>();
         private final AsyncCallback<ActorRef<WatchStream.Command>> onOpened = createAsyncCallback(this::opened);
         private final AsyncCallback<Throwable> onFailed = createAsyncCallback(this::failStage);
@@ -109,22 +99,20 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
 
         Logic() {
             super(shape);
-            var handler = new AbstractInOutHandler() {
-                @Override
-                public void onPush() {
-                    receive(trimmed(grab(in)));
-                }
+            setHandlers(in, out, this);
+        }
 
-                @Override
-                public void onPull() {}
+        @Override
+        public void onPush() {
+            receive(trimmed(grab(in)));
+        }
 
-                @Override
-                public void onUpstreamFinish() {
-                    // spec W-34
-                }
-            };
-            setHandler(in, handler);
-            setHandler(out, handler);
+        @Override
+        public void onPull() {}
+
+        @Override
+        public void onUpstreamFinish() {
+            // spec W-34
         }
 
         @Override

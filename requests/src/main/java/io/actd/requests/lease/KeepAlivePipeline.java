@@ -5,6 +5,7 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.requests.Call;
+import io.actd.requests.FlowStage;
 import io.actd.requests.Limit;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcException;
@@ -16,13 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.FlowShape;
-import org.apache.pekko.stream.Inlet;
-import org.apache.pekko.stream.Outlet;
-import org.apache.pekko.stream.stage.AbstractInOutHandler;
 import org.apache.pekko.stream.stage.AsyncCallback;
-import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.InHandler;
+import org.apache.pekko.stream.stage.OutHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Unlike {@code mapAsync}, it takes its parallelism from a memory budget: without memory the stream slows down to one request
  * at a time, and does not fail. An error also waits for the responses before it (spec L-15).
  */
-final class KeepAlivePipeline extends GraphStage<FlowShape<LeaseKeepAliveRequest, ResponseBody>> {
+final class KeepAlivePipeline extends FlowStage<LeaseKeepAliveRequest, ResponseBody> {
     /** The heap of a renewal, from its request until its response is pulled. */
     private static final long RENEWAL_BYTES = 768;
 
@@ -40,9 +38,6 @@ final class KeepAlivePipeline extends GraphStage<FlowShape<LeaseKeepAliveRequest
     private static final Shared<Set<Object>> WITH_FREE_STREAM =
             new Shared<>(processor -> ConcurrentHashMap.newKeySet());
 
-    private final Inlet<LeaseKeepAliveRequest> in = Inlet.create("KeepAlivePipeline.in");
-    private final Outlet<ResponseBody> out = Outlet.create("KeepAlivePipeline.out");
-    private final FlowShape<LeaseKeepAliveRequest, ResponseBody> shape = FlowShape.of(in, out);
     private final Call call;
 
     KeepAlivePipeline(Call call) {
@@ -50,16 +45,11 @@ final class KeepAlivePipeline extends GraphStage<FlowShape<LeaseKeepAliveRequest
     }
 
     @Override
-    public FlowShape<LeaseKeepAliveRequest, ResponseBody> shape() {
-        return shape;
-    }
-
-    @Override
     public GraphStageLogic createLogic(Attributes attributes) {
         return new Logic();
     }
 
-    private final class Logic extends GraphStageLogic {
+    private final class Logic extends GraphStageLogic implements InHandler, OutHandler {
         private final boolean free =
                 WITH_FREE_STREAM.get(call).add(call.caller().connection());
 
@@ -77,28 +67,25 @@ final class KeepAlivePipeline extends GraphStage<FlowShape<LeaseKeepAliveRequest
 
         Logic() {
             super(shape);
-            var handler = new AbstractInOutHandler() {
+            setHandlers(in, out, this);
+        }
 
-                @Override
-                public void onPush() {
-                    if (free || streamMemory.tryGrowTo(StreamOperation.STREAM_BYTES))
-                        pending.add(call.execute(new LeaseKeepAlive(grab(in)), Message.class));
-                    else pending.add(CompletableFuture.failedFuture(new RpcException(EtcdError.TOO_MANY_REQUESTS)));
-                    advance();
-                }
+        @Override
+        public void onPush() {
+            if (free || streamMemory.tryGrowTo(StreamOperation.STREAM_BYTES))
+                pending.add(call.execute(new LeaseKeepAlive(grab(in)), Message.class));
+            else pending.add(CompletableFuture.failedFuture(new RpcException(EtcdError.TOO_MANY_REQUESTS)));
+            advance();
+        }
 
-                @Override
-                public void onPull() {
-                    advance();
-                }
+        @Override
+        public void onPull() {
+            advance();
+        }
 
-                @Override
-                public void onUpstreamFinish() {
-                    advance();
-                }
-            };
-            setHandler(in, handler);
-            setHandler(out, handler);
+        @Override
+        public void onUpstreamFinish() {
+            advance();
         }
 
         private void advance() {

@@ -12,40 +12,26 @@ import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
 import io.actd.statemachine.lease.LeaseTable;
-import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.UserOperation;
 import java.util.concurrent.CompletionStage;
 
-/** A question to the lessor, which orders it after earlier writes and bounds its response. */
-public interface LeaseQuery extends Procedure {
+/**
+ * A question to the lessor, which orders it after earlier writes and bounds its response. The permissions for keys are checked on a
+ * pool, because there may be many.
+ */
+public interface LeaseQuery extends Procedure, UserOperation {
     @Override
     default Policy policy() {
         return Policy.read(Priority.LEASE, AuditKind.LEASE, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
-    }
-
-    @Override
-    default void validate(RequestLimits limits) {}
-
-    @Override
-    default Cost cost(State state) {
-        return Cost.LOOKUP;
-    }
-
-    /** The permissions for keys are checked on a pool, because there may be many. */
-    @Override
-    default void authorize(Permissions caller, State state) {
-        caller.requireUser();
     }
 
     /** Spec L-16. This member lists the keys, so it first applies all that were attached before the call. */
     record TimeToLive(LeaseTimeToLiveRequest request) implements LeaseQuery {
         @Override
         public Policy policy() {
-            return request.getKeys()
-                    ? Policy.read(
-                            Priority.LEASE, AuditKind.LEASE, Feature.ETCD, Consistency.LINEARIZABLE, ServedBy.VOTERS)
-                    : LeaseQuery.super.policy();
+            var policy = LeaseQuery.super.policy();
+            return request.getKeys() ? policy.with(Consistency.LINEARIZABLE) : policy;
         }
 
         @Override

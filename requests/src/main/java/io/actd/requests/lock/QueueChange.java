@@ -31,6 +31,9 @@ import java.util.concurrent.CompletionStage;
 /** A change to the queue of a lock or an election. It consists of commands, each of which is validated and has its own cost. */
 public interface QueueChange extends Procedure {
     @Override
+    default void validate(RequestLimits limits) {}
+
+    @Override
     default Cost cost(State state) {
         return Cost.LOOKUP;
     }
@@ -63,9 +66,6 @@ public interface QueueChange extends Procedure {
         public Policy policy() {
             return putsKey(request.getLease());
         }
-
-        @Override
-        public void validate(RequestLimits limits) {}
 
         @Override
         public void authorize(Permissions caller, State state) {
@@ -109,9 +109,6 @@ public interface QueueChange extends Procedure {
         public Policy policy() {
             return putsKey(request.getLease());
         }
-
-        @Override
-        public void validate(RequestLimits limits) {}
 
         @Override
         public void authorize(Permissions caller, State state) {

@@ -15,9 +15,7 @@ import io.actd.requests.Call;
 import io.actd.requests.PullSource;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.StreamOperation;
-import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
-import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.snapshot.BoltSnapshot;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -35,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Streams the store as an etcd snapshot file (spec MT-13). The snapshot contains everything applied before the call. It does not
  * block writes, Raft or other reads: it reads one flushed state as bulk work.
  */
-public record SnapshotDownload(SnapshotRequest request) implements StreamOperation {
+public record SnapshotDownload(SnapshotRequest request) implements StreamOperation, RootOperation {
     private static final Logger log = LoggerFactory.getLogger(SnapshotDownload.class);
 
     /** Chunks read per task, to limit thread handoffs. */
@@ -46,19 +44,6 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
     @Override
     public Policy policy() {
         return Policy.read(Priority.BULK, AuditKind.ADMIN, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
-    }
-
-    @Override
-    public void validate(RequestLimits limits) {}
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireRoot();
-    }
-
-    @Override
-    public Cost cost(State state) {
-        return Cost.LOOKUP;
     }
 
     @Override
@@ -74,11 +59,10 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
         call.releaseWhenSent(memory::close);
         var flushed = new CompletableFuture<Done>();
         member.afterFlush(() -> flushed.complete(Done.getInstance()));
-        var reads = call.executor(Work.CHUNK);
         return PullSource.of(
                         () -> flushed.thenApplyAsync(
                                 done -> cursor(member, call.state().clock()), call.executor(Work.SCAN)),
-                        reads)
+                        call.executor(Work.CHUNK))
                 .mapConcat(chunks -> chunks);
     }
 

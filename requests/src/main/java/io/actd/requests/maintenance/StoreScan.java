@@ -13,8 +13,7 @@ import io.actd.requests.Call;
 import io.actd.requests.Procedure;
 import io.actd.requests.Shared;
 import io.actd.statemachine.StoreMaintenance;
-import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,18 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A pass over this member's whole store, which needs root and changes no replicated state. */
-public interface StoreScan extends Procedure {
+public interface StoreScan extends Procedure, RootOperation {
     @Override
     default Policy policy() {
         return Policy.read(Priority.ADMIN, AuditKind.ADMIN, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
-    }
-
-    @Override
-    default void validate(RequestLimits limits) {}
-
-    @Override
-    default void authorize(Permissions caller, State state) {
-        caller.requireRoot();
     }
 
     @Override

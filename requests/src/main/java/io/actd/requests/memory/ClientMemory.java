@@ -58,7 +58,6 @@ public final class ClientMemory {
                 new Owner(client, owner.connection, privileged), absent -> new ClientMemory(member, absent));
     }
 
-    /** Returns the client of this view. */
     public Object client() {
         return owner.client;
     }

@@ -3,53 +3,22 @@ package io.actd.requests.service;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.Message;
 import io.actd.protocol.api.AlarmRequest;
-import io.actd.protocol.api.AuthDisableRequest;
-import io.actd.protocol.api.AuthEnableRequest;
-import io.actd.protocol.api.AuthRoleAddRequest;
-import io.actd.protocol.api.AuthRoleDeleteRequest;
-import io.actd.protocol.api.AuthRoleGetRequest;
-import io.actd.protocol.api.AuthRoleGrantPermissionRequest;
-import io.actd.protocol.api.AuthRoleListRequest;
-import io.actd.protocol.api.AuthRoleRevokePermissionRequest;
-import io.actd.protocol.api.AuthStatusRequest;
-import io.actd.protocol.api.AuthUserAddRequest;
-import io.actd.protocol.api.AuthUserChangePasswordRequest;
-import io.actd.protocol.api.AuthUserDeleteRequest;
-import io.actd.protocol.api.AuthUserGetRequest;
-import io.actd.protocol.api.AuthUserGrantRoleRequest;
-import io.actd.protocol.api.AuthUserListRequest;
-import io.actd.protocol.api.AuthUserRevokeRoleRequest;
+import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
-import io.actd.protocol.api.CompactionRequest;
-import io.actd.protocol.api.DefragmentRequest;
+import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.DeleteRangeRequest;
-import io.actd.protocol.api.DowngradeRequest;
-import io.actd.protocol.api.HashKVRequest;
-import io.actd.protocol.api.HashRequest;
-import io.actd.protocol.api.LeaseGrantRequest;
-import io.actd.protocol.api.LeaseKeepAliveRequest;
-import io.actd.protocol.api.LeaseLeasesRequest;
-import io.actd.protocol.api.LeaseRevokeRequest;
-import io.actd.protocol.api.LeaseTimeToLiveRequest;
-import io.actd.protocol.api.MemberAddRequest;
-import io.actd.protocol.api.MemberListRequest;
-import io.actd.protocol.api.MemberPromoteRequest;
-import io.actd.protocol.api.MemberRemoveRequest;
-import io.actd.protocol.api.MemberUpdateRequest;
-import io.actd.protocol.api.MoveLeaderRequest;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.SnapshotRequest;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
-import io.actd.protocol.election.CampaignRequest;
-import io.actd.protocol.election.LeaderRequest;
-import io.actd.protocol.election.ProclaimRequest;
-import io.actd.protocol.election.ResignRequest;
-import io.actd.protocol.extension.TransferLeadershipRequest;
-import io.actd.protocol.lock.LockRequest;
-import io.actd.protocol.lock.UnlockRequest;
+import io.actd.protocol.election.ElectionGrpc;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.lock.LockGrpc;
 import io.actd.requests.Caller;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.auth.Authenticate;
@@ -82,6 +51,7 @@ import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.lease.LeaseRevoke;
 import io.actd.statemachine.operation.Operation;
+import io.grpc.MethodDescriptor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -93,81 +63,68 @@ import java.util.function.Function;
 public final class RpcMethods {
     private static final List<RpcMethod<?>> CORE = new ArrayList<>();
 
-    public static final RpcMethod<RangeRequest> RANGE = add("Range", RangeRequest.getDefaultInstance(), Range::new);
-    public static final RpcMethod<RangeRequest> RANGE_STREAM =
-            add("RangeStream", RangeRequest.getDefaultInstance(), RangeStream::new);
-    public static final RpcMethod<PutRequest> PUT =
-            add(RpcMethod.forCaller("Put", PutRequest.getDefaultInstance(), RpcMethods::put));
+    public static final RpcMethod<RangeRequest> RANGE = add(KVGrpc.getRangeMethod(), Range::new);
+    public static final RpcMethod<RangeRequest> RANGE_STREAM = add(KVGrpc.getRangeStreamMethod(), RangeStream::new);
+    public static final RpcMethod<PutRequest> PUT = add(RpcMethod.forCaller(KVGrpc.getPutMethod(), RpcMethods::put));
     public static final RpcMethod<DeleteRangeRequest> DELETE_RANGE =
-            add("DeleteRange", DeleteRangeRequest.getDefaultInstance(), DeleteRange::new);
-    public static final RpcMethod<TxnRequest> TXN =
-            add(RpcMethod.forCaller("Txn", TxnRequest.getDefaultInstance(), RpcMethods::txn));
+            add(KVGrpc.getDeleteRangeMethod(), DeleteRange::new);
+    public static final RpcMethod<TxnRequest> TXN = add(RpcMethod.forCaller(KVGrpc.getTxnMethod(), RpcMethods::txn));
     public static final RpcMethod<WatchRequest> WATCH =
-            add(RpcMethod.of("Watch", WatchRequest.getDefaultInstance(), WatchKeys::new)
-                    .with(WatchKeys::serve));
+            add(RpcMethod.of(WatchGrpc.getWatchMethod(), WatchKeys::new).with(WatchKeys::serve));
     public static final RpcMethod<AuthenticateRequest> AUTHENTICATE =
-            add("Authenticate", AuthenticateRequest.getDefaultInstance(), Authenticate::new);
+            add(AuthGrpc.getAuthenticateMethod(), Authenticate::new);
 
     static {
-        add("Compact", CompactionRequest.getDefaultInstance(), PhysicalCompact::of);
+        add(KVGrpc.getCompactMethod(), PhysicalCompact::of);
 
-        add("LeaseGrant", LeaseGrantRequest.getDefaultInstance(), LeaseGrant::new);
-        add("LeaseRevoke", LeaseRevokeRequest.getDefaultInstance(), LeaseRevoke::new);
-        add(RpcMethod.of("LeaseKeepAlive", LeaseKeepAliveRequest.getDefaultInstance(), LeaseKeepAlive::new)
+        add(LeaseGrpc.getLeaseGrantMethod(), LeaseGrant::new);
+        add(LeaseGrpc.getLeaseRevokeMethod(), LeaseRevoke::new);
+        add(RpcMethod.of(LeaseGrpc.getLeaseKeepAliveMethod(), LeaseKeepAlive::new)
                 .with(LeaseKeepAlive::serve));
-        add("LeaseTimeToLive", LeaseTimeToLiveRequest.getDefaultInstance(), LeaseQuery.TimeToLive::new);
-        add("LeaseLeases", LeaseLeasesRequest.getDefaultInstance(), LeaseQuery.Leases::new);
+        add(LeaseGrpc.getLeaseTimeToLiveMethod(), LeaseQuery.TimeToLive::new);
+        add(LeaseGrpc.getLeaseLeasesMethod(), LeaseQuery.Leases::new);
 
-        add("MemberAdd", MemberAddRequest.getDefaultInstance(), ClusterChange.Add::new);
-        add("MemberRemove", MemberRemoveRequest.getDefaultInstance(), ClusterChange.Remove::new);
-        add("MemberUpdate", MemberUpdateRequest.getDefaultInstance(), ClusterChange.Update::new);
-        add("MemberPromote", MemberPromoteRequest.getDefaultInstance(), ClusterChange.Promote::new);
-        add("MemberList", MemberListRequest.getDefaultInstance(), MemberList::new);
+        add(ClusterGrpc.getMemberAddMethod(), ClusterChange.Add::new);
+        add(ClusterGrpc.getMemberRemoveMethod(), ClusterChange.Remove::new);
+        add(ClusterGrpc.getMemberUpdateMethod(), ClusterChange.Update::new);
+        add(ClusterGrpc.getMemberPromoteMethod(), ClusterChange.Promote::new);
+        add(ClusterGrpc.getMemberListMethod(), MemberList::new);
 
-        add("Alarm", AlarmRequest.getDefaultInstance(), RpcMethods::alarm);
-        add(RpcMethod.forCaller("Status", StatusRequest.getDefaultInstance(), StatusReport.OfMember::of));
-        add("Defragment", DefragmentRequest.getDefaultInstance(), StoreScan.Defragment::new);
-        add("Hash", HashRequest.getDefaultInstance(), StoreScan.Hash::new);
-        add("HashKV", HashKVRequest.getDefaultInstance(), StoreScan.HashKv::new);
-        add("Snapshot", SnapshotRequest.getDefaultInstance(), SnapshotDownload::new);
-        add("MoveLeader", MoveLeaderRequest.getDefaultInstance(), ClusterChange.MoveLeader::new);
-        add("Downgrade", DowngradeRequest.getDefaultInstance(), Downgrade::new);
+        add(MaintenanceGrpc.getAlarmMethod(), RpcMethods::alarm);
+        add(RpcMethod.forCaller(MaintenanceGrpc.getStatusMethod(), RpcMethods::status));
+        add(MaintenanceGrpc.getDefragmentMethod(), StoreScan.Defragment::new);
+        add(MaintenanceGrpc.getHashMethod(), StoreScan.Hash::new);
+        add(MaintenanceGrpc.getHashKVMethod(), StoreScan.HashKv::new);
+        add(MaintenanceGrpc.getSnapshotMethod(), SnapshotDownload::new);
+        add(MaintenanceGrpc.getMoveLeaderMethod(), ClusterChange.MoveLeader::new);
+        add(MaintenanceGrpc.getDowngradeMethod(), Downgrade::new);
 
-        add("AuthEnable", AuthEnableRequest.getDefaultInstance(), AuthCommand.Enable::new);
-        add("AuthDisable", AuthDisableRequest.getDefaultInstance(), AuthCommand.Disable::new);
-        add("AuthStatus", AuthStatusRequest.getDefaultInstance(), AuthQuery.Status::new);
-        add("UserAdd", AuthUserAddRequest.getDefaultInstance(), HashPassword::userAdd);
-        add("UserGet", AuthUserGetRequest.getDefaultInstance(), AuthQuery.UserGet::new);
-        add("UserList", AuthUserListRequest.getDefaultInstance(), AuthQuery.UserList::new);
-        add("UserDelete", AuthUserDeleteRequest.getDefaultInstance(), UserCommands.Delete::new);
-        add("UserChangePassword", AuthUserChangePasswordRequest.getDefaultInstance(), HashPassword::changePassword);
-        add("UserGrantRole", AuthUserGrantRoleRequest.getDefaultInstance(), UserCommands.GrantRole::new);
-        add("UserRevokeRole", AuthUserRevokeRoleRequest.getDefaultInstance(), UserCommands.RevokeRole::new);
-        add("RoleAdd", AuthRoleAddRequest.getDefaultInstance(), RoleCommands.Add::new);
-        add("RoleGet", AuthRoleGetRequest.getDefaultInstance(), AuthQuery.RoleGet::new);
-        add("RoleList", AuthRoleListRequest.getDefaultInstance(), AuthQuery.RoleList::new);
-        add("RoleDelete", AuthRoleDeleteRequest.getDefaultInstance(), RoleCommands.Delete::new);
-        add(
-                "RoleGrantPermission",
-                AuthRoleGrantPermissionRequest.getDefaultInstance(),
-                RoleCommands.GrantPermission::new);
-        add(
-                "RoleRevokePermission",
-                AuthRoleRevokePermissionRequest.getDefaultInstance(),
-                RoleCommands.RevokePermission::new);
+        add(AuthGrpc.getAuthEnableMethod(), AuthCommand.Enable::new);
+        add(AuthGrpc.getAuthDisableMethod(), AuthCommand.Disable::new);
+        add(AuthGrpc.getAuthStatusMethod(), AuthQuery.Status::new);
+        add(AuthGrpc.getUserAddMethod(), HashPassword::userAdd);
+        add(AuthGrpc.getUserGetMethod(), AuthQuery.UserGet::new);
+        add(AuthGrpc.getUserListMethod(), AuthQuery.UserList::new);
+        add(AuthGrpc.getUserDeleteMethod(), UserCommands.Delete::new);
+        add(AuthGrpc.getUserChangePasswordMethod(), HashPassword::changePassword);
+        add(AuthGrpc.getUserGrantRoleMethod(), UserCommands.GrantRole::new);
+        add(AuthGrpc.getUserRevokeRoleMethod(), UserCommands.RevokeRole::new);
+        add(AuthGrpc.getRoleAddMethod(), RoleCommands.Add::new);
+        add(AuthGrpc.getRoleGetMethod(), AuthQuery.RoleGet::new);
+        add(AuthGrpc.getRoleListMethod(), AuthQuery.RoleList::new);
+        add(AuthGrpc.getRoleDeleteMethod(), RoleCommands.Delete::new);
+        add(AuthGrpc.getRoleGrantPermissionMethod(), RoleCommands.GrantPermission::new);
+        add(AuthGrpc.getRoleRevokePermissionMethod(), RoleCommands.RevokePermission::new);
 
-        add("Lock", LockRequest.getDefaultInstance(), QueueChange.Lock::new);
-        add("Unlock", UnlockRequest.getDefaultInstance(), QueueChange.Unlock::new);
-        add("Campaign", CampaignRequest.getDefaultInstance(), QueueChange.Campaign::new);
-        add("Proclaim", ProclaimRequest.getDefaultInstance(), QueueChange.Proclaim::new);
-        add("Resign", ResignRequest.getDefaultInstance(), QueueChange.Resign::new);
-        add("Leader", LeaderRequest.getDefaultInstance(), request -> new ElectionLeader(request, true));
-        add("Observe", LeaderRequest.getDefaultInstance(), Observe::new);
+        add(LockGrpc.getLockMethod(), QueueChange.Lock::new);
+        add(LockGrpc.getUnlockMethod(), QueueChange.Unlock::new);
+        add(ElectionGrpc.getCampaignMethod(), QueueChange.Campaign::new);
+        add(ElectionGrpc.getProclaimMethod(), QueueChange.Proclaim::new);
+        add(ElectionGrpc.getResignMethod(), QueueChange.Resign::new);
+        add(ElectionGrpc.getLeaderMethod(), request -> new ElectionLeader(request, true));
+        add(ElectionGrpc.getObserveMethod(), Observe::new);
 
-        add(
-                "TransferLeadership",
-                TransferLeadershipRequest.getDefaultInstance(),
-                ClusterChange.TransferLeadership::new);
+        add(ExtensionGrpc.getTransferLeadershipMethod(), ClusterChange.TransferLeadership::new);
     }
 
     /** The methods by their names, by the full names of their services. */
@@ -211,12 +168,17 @@ public final class RpcMethods {
                 : new Txn(request, caller.putMetadata().parse());
     }
 
+    private static Operation status(StatusRequest request, Caller caller) {
+        return new StatusReport(request, caller.requestId() != null);
+    }
+
     private static Operation alarm(AlarmRequest request) {
         return request.getAction() == AlarmRequest.AlarmAction.GET ? new AlarmList(request) : new AlarmChange(request);
     }
 
-    private static <Q extends Message> RpcMethod<Q> add(String name, Q prototype, Function<Q, Operation> operation) {
-        return add(RpcMethod.of(name, prototype, operation));
+    private static <Q extends Message> RpcMethod<Q> add(
+            MethodDescriptor<Q, ?> method, Function<Q, Operation> operation) {
+        return add(RpcMethod.of(method, operation));
     }
 
     private static <Q extends Message> RpcMethod<Q> add(RpcMethod<Q> method) {

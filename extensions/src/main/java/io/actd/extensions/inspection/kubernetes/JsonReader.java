@@ -13,20 +13,12 @@ import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Reads JSON, or the CBOR of Kubernetes, in which keys and strings are byte strings. */
-final class JsonReader {
+record JsonReader(JsonParser parser, DecodingBudget budget) {
     /** The tag of self-described CBOR (RFC 8949, §3.4.6). */
     static final ByteString CBOR_PREFIX = ByteString.fromHex("d9d9f7");
 
     /** Marks a byte string that is not text (RFC 8949, §3.4.5.2). */
     private static final int BASE64_TAG = 22;
-
-    private final JsonParser parser;
-    private final DecodingBudget budget;
-
-    private JsonReader(JsonParser parser, DecodingBudget budget) {
-        this.parser = parser;
-        this.budget = budget;
-    }
 
     static @Nullable Object read(ByteString bytes, DecodingBudget budget, int depth) throws IOException {
         // A shared factory would retain the keys of untrusted values.

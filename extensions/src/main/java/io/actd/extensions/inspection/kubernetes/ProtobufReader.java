@@ -24,23 +24,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a protobuf message of Kubernetes into the tree that its JSON has. Unknown fields are named by their numbers. It does not use
  * {@code DynamicMessage}, whose allocations cannot be limited.
+ *
+ * @param managedFields whether to read those of the object itself, which are often half of it
  */
-final class ProtobufReader {
+record ProtobufReader(DecodingBudget budget, boolean managedFields) {
     private static final MessageType UNKNOWN = new MessageType("", false, Map.of());
     private static final Set<Object> EMPTY = Set.of("", ByteString.EMPTY, 0L, 0.0, false);
     private static final DateTimeFormatter MICROSECONDS =
             new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
 
     private static final class Items extends ArrayList<@Nullable Object> {}
-
-    private final DecodingBudget budget;
-    private final boolean managedFields;
-
-    /** @param managedFields whether to read those of the object itself, which are often half of it */
-    ProtobufReader(DecodingBudget budget, boolean managedFields) {
-        this.budget = budget;
-        this.managedFields = managedFields;
-    }
 
     Fields read(ByteString bytes, MessageType type, int depth) throws IOException {
         var object = new Fields();

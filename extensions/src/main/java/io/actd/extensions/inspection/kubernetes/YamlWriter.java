@@ -33,7 +33,7 @@ import org.yaml.snakeyaml.resolver.Resolver;
  * Writes a tree in kubectl's style, but does not fold long lines, which would break searches and diffs. The emitter escapes
  * control characters, so the text is safe for a terminal.
  */
-final class YamlWriter {
+record YamlWriter(Emitter emitter, DecodingBudget budget) {
     private static final Resolver RESOLVER = new Resolver();
     private static final ImplicitTuple NO_TAG = new ImplicitTuple(true, true);
 
@@ -42,14 +42,6 @@ final class YamlWriter {
 
     /** The emitter would write these unescaped, as line breaks. */
     private static final CharMatcher UNICODE_BREAKS = CharMatcher.anyOf("\u0085\u2028\u2029");
-
-    private final Emitter emitter;
-    private final DecodingBudget budget;
-
-    private YamlWriter(Emitter emitter, DecodingBudget budget) {
-        this.emitter = emitter;
-        this.budget = budget;
-    }
 
     /** Returns UTF-8. */
     static ByteString write(Fields object, DecodingBudget budget) throws IOException {

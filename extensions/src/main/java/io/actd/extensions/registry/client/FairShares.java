@@ -34,12 +34,7 @@ public final class FairShares {
     private long used;
     private long nextNumber;
 
-    /** Charges a key that is not charged yet, for a caller whose keys count as newer the later they are charged. */
-    public void add(ByteString tenant, ByteString key, long cost) {
-        add(tenant, key, cost, 0);
-    }
-
-    /** Charges a key that is not charged yet. */
+    /** Charges a key that is not charged yet. Of keys with the same revision, the one that is charged later is newer. */
     public void add(ByteString tenant, ByteString key, long cost, long createRevision) {
         var charge = new Charge(tenant, key, cost, createRevision, nextNumber++);
         var share = byTenant.computeIfAbsent(tenant, absent -> new Share());

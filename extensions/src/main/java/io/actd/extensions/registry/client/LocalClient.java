@@ -43,7 +43,6 @@ public record LocalClient(RequestProcessor processor, Supplier<Tenants> tenants)
                 () -> new Tenants(prefixes.in(member.api().state().current())));
     }
 
-    /** Returns the actor system of the member. */
     public ActorSystem<?> system() {
         return processor.system();
     }

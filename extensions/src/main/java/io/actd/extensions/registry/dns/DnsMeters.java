@@ -6,30 +6,17 @@ import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 
 /** The metrics of the DNS server. Thread-safe. */
 final class DnsMeters {
-    private final MetricFamily<CounterDataPoint> responses;
-    private final CounterDataPoint truncatedResponses;
-    private final CounterDataPoint droppedPackets;
-    private final MetricFamily<CounterDataPoint> skippedKeys;
+    final MetricFamily<CounterDataPoint> responses;
+    final CounterDataPoint truncatedResponses;
+    final CounterDataPoint droppedPackets;
+
+    /** The reason is {@code invalid} or {@code memory}. */
+    final MetricFamily<CounterDataPoint> skippedKeys;
 
     DnsMeters(MetricRegistry registry) {
         responses = registry.counters("actd_dns_responses_total", "DNS responses by response code.", "rcode");
         truncatedResponses = registry.counter("actd_dns_truncated_total", "DNS responses with the TC flag.");
         droppedPackets = registry.counter("actd_dns_dropped_total", "DNS packets that got no response.");
         skippedKeys = registry.counters("actd_dns_skipped_keys_total", "Keys that DNS did not publish.", "reason");
-    }
-
-    /** Counts a response by the name of its code, such as {@code NXDOMAIN}. */
-    void responded(String rcode, boolean truncated) {
-        responses.with(rcode).inc();
-        if (truncated) truncatedResponses.inc();
-    }
-
-    void dropped() {
-        droppedPackets.inc();
-    }
-
-    /** Counts a key that was not published. The reason is {@code invalid} or {@code memory}. */
-    void skipped(String reason) {
-        skippedKeys.with(reason).inc();
     }
 }

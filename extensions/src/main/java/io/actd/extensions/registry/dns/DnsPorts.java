@@ -132,7 +132,7 @@ final class DnsPorts {
         @Override
         protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
             if (!context.channel().isWritable()) {
-                metrics.dropped();
+                metrics.droppedPackets.inc();
                 return;
             }
             var sender = packet.sender();

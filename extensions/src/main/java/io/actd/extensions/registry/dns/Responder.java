@@ -19,8 +19,12 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Answers queries as the authoritative server of one zone (RFC 1034 §4.3.2). Never blocks. Thread-safe. */
-final class Responder {
+/**
+ * Answers queries as the authoritative server of one zone (RFC 1034 §4.3.2). Never blocks. Thread-safe.
+ *
+ * @param zones supplies the current zone, or null while queries must fail
+ */
+record Responder(Name origin, int maxUdpBytes, HostResolver hosts, Supplier<@Nullable Zone> zones, DnsMeters metrics) {
     /** The limit without EDNS (RFC 1035 §4.2.1). */
     private static final int PLAIN_UDP_BYTES = 512;
 
@@ -28,21 +32,6 @@ final class Responder {
     private static final int ACCEPTED_UDP_BYTES = 1232;
 
     private static final int OPT_BYTES = 11;
-
-    private final Name origin;
-    private final int maxUdpBytes;
-    private final HostResolver hosts;
-    private final Supplier<@Nullable Zone> zones;
-    private final DnsMeters metrics;
-
-    /** @param zones supplies the current zone, or null while queries must fail */
-    Responder(Name origin, int maxUdpBytes, HostResolver hosts, Supplier<@Nullable Zone> zones, DnsMeters metrics) {
-        this.origin = origin;
-        this.maxUdpBytes = maxUdpBytes;
-        this.hosts = hosts;
-        this.zones = zones;
-        this.metrics = metrics;
-    }
 
     /**
      * Handles any packet, and returns whether it gets a response.
@@ -52,7 +41,7 @@ final class Responder {
     boolean respond(byte[] packet, boolean udp, Consumer<byte[]> sender) {
         var header = queryHeader(packet);
         if (header == null) {
-            metrics.dropped();
+            metrics.droppedPackets.inc();
             return false;
         }
         var response = new Message(header.getID());
@@ -86,7 +75,8 @@ final class Responder {
             var opt = new OPTRecord(ACCEPTED_UDP_BYTES, rcode >> 4, 0, ednsFlags & ExtendedFlags.DO);
             response.addRecord(opt, Section.ADDITIONAL);
         }
-        metrics.responded(Rcode.string(rcode), flags.getFlag(Flags.TC));
+        metrics.responses.with(Rcode.string(rcode)).inc();
+        if (flags.getFlag(Flags.TC)) metrics.truncatedResponses.inc();
         return response.toWire();
     }
 

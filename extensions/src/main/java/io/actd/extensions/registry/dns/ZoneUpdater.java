@@ -101,7 +101,7 @@ final class ZoneUpdater {
     }
 
     private void skip(ByteString key, String label, String reason) {
-        metrics.skipped(label);
+        metrics.skippedKeys.with(label).inc();
         warnings.warn(reason, "skipped a key that DNS cannot publish: " + TextFormat.escapeBytes(key) + ": " + reason);
     }
 }

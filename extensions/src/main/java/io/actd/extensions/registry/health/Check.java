@@ -135,7 +135,8 @@ final class Check {
 
     private void onProbed(Probe.Result result) {
         probe = null;
-        dependencies.metrics().onProbe(result.passed());
+        var metrics = dependencies.metrics();
+        (result.passed() ? metrics.successes : metrics.failures).inc();
         onResult(result);
     }
 
@@ -182,7 +183,7 @@ final class Check {
             publishedRevision = response.getHeader().getRevision();
         }
         if (written.failure() != null) {
-            dependencies.metrics().onWriteFailed();
+            dependencies.metrics().failedWrites.inc();
             warn(
                     "cannot store its state",
                     String.valueOf(Throwables.getRootCause(written.failure()).getMessage()));

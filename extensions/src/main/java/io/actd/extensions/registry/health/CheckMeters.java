@@ -8,10 +8,13 @@ import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 final class CheckMeters {
     private final GaugeDataPoint passing;
     private final GaugeDataPoint critical;
-    private final GaugeDataPoint skipped;
-    private final CounterDataPoint successes;
-    private final CounterDataPoint failures;
-    private final CounterDataPoint failedWrites;
+
+    /** The definitions that are not run because of a limit. */
+    final GaugeDataPoint skipped;
+
+    final CounterDataPoint successes;
+    final CounterDataPoint failures;
+    final CounterDataPoint failedWrites;
 
     CheckMeters(MetricRegistry registry) {
         var checks = registry.gauges("actd_health_checks", "Health checks on the leader, by state.", "status");
@@ -27,18 +30,5 @@ final class CheckMeters {
 
     void addChecks(boolean arePassing, int delta) {
         (arePassing ? passing : critical).inc(delta);
-    }
-
-    /** Sets the number of definitions that are not run because of a limit. */
-    void setSkipped(int definitions) {
-        skipped.set(definitions);
-    }
-
-    void onProbe(boolean passed) {
-        (passed ? successes : failures).inc();
-    }
-
-    void onWriteFailed() {
-        failedWrites.inc();
     }
 }

@@ -169,8 +169,7 @@ public final class HealthChecker {
         if (leadership != null && leadership.store().term() != term) endTerm();
         if (leadership != null || term == 0) return;
         var store = new CheckStore(client, term, servicePrefix);
-        // Checks that have a status go first, so that definitions beyond the limit displace none of their tenant, even
-        // under a new leader.
+        // Checks that have a status go first, so that under a new leader no further definition displaces them.
         var prefixes = List.of(CheckStore.STATUSES, CheckStore.DEFINITIONS, servicePrefix);
         var updates = new ListWatch(client, prefixes, true, relist::get).start(update -> {
             var handled = new CompletableFuture<CompletionStage<?>>();
@@ -184,7 +183,7 @@ public final class HealthChecker {
         if (leadership != null) leadership.updates().shutdown();
         leadership = null;
         List.copyOf(checks.values()).forEach(this::stop);
-        dependencies.metrics().setSkipped(0);
+        dependencies.metrics().skipped.set(0);
         return Behaviors.same();
     }
 
@@ -197,7 +196,7 @@ public final class HealthChecker {
             removals.add(CompletableFuture.failedFuture(failedRead));
         }
         relist.set(incomplete && checks.size() < MAX_CHECKS);
-        dependencies.metrics().setSkipped(Math.max(0, definitions - checks.size()));
+        dependencies.metrics().skipped.set(Math.max(0, definitions - checks.size()));
         updated.removals().complete(CompletableFuture.allOf(removals.toArray(CompletableFuture<?>[]::new)));
         removals.clear();
     }
@@ -263,7 +262,7 @@ public final class HealthChecker {
     }
 
     private void charge(ByteString id) {
-        shares.add(tenants.of(CheckStore.DEFINITIONS, id), id, 1);
+        shares.add(tenants.of(CheckStore.DEFINITIONS, id), id, 1, 0);
     }
 
     /** Stops a check of a tenant that has more than its share. Returns false if that is the tenant of the new check. */

@@ -24,7 +24,7 @@ class FairSharesTest {
             for (int i = 0; i < 120; i++) {
                 var id = ByteString.copyFromUtf8(service + "/" + i);
                 var tenant = tenants.of(ByteString.copyFromUtf8("/s/"), id);
-                shares.add(tenant, id, 1);
+                shares.add(tenant, id, 1, 0);
                 kept.merge(tenant.toStringUtf8(), 1, Integer::sum);
                 if (++added <= 120) continue;
                 var dropped = shares.nextToDrop(120);
