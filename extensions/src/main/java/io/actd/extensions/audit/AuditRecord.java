@@ -2,6 +2,7 @@ package io.actd.extensions.audit;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import java.io.ByteArrayOutputStream;
@@ -20,7 +21,13 @@ final class AuditRecord implements Closeable {
     private static final int MAX_BYTES = 16 << 10;
 
     private static final int MAX_TEXT_BYTES = 1 << 10;
-    private static final JsonFactory FACTORY = new JsonFactory();
+
+    /** The parser of requests limits their depth. Jackson's own limit is lower, and would lose the record of a deeply nested txn. */
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .streamWriteConstraints(StreamWriteConstraints.builder()
+                    .maxNestingDepth(Integer.MAX_VALUE)
+                    .build())
+            .build();
 
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);

@@ -187,6 +187,22 @@ class AuditTest {
         }
     }
 
+    /** Each level takes three in JSON, of which Jackson writes only 1000 by default. */
+    @Test
+    void deeplyNestedTxn_isRecorded() throws Exception {
+        try (var server = start(Set.of(AuditKind.WRITE))) {
+            var op = RequestOp.newBuilder()
+                    .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(bytes("evidence")));
+            for (int i = 0; i < 400; i++)
+                op = RequestOp.newBuilder()
+                        .setRequestTxn(TxnRequest.newBuilder().addSuccess(op));
+            var txn = op.getRequestTxn();
+            TestServer.errorOf(() -> server.call("etcdserverpb.KV/Txn", txn, TxnResponse.getDefaultInstance()));
+
+            assertTrue(String.join("", lines.all).contains("evidence"));
+        }
+    }
+
     @Test
     void sinkIsFull_requestsWait() throws Exception {
         try (var server = start(EnumSet.allOf(AuditKind.class))) {
