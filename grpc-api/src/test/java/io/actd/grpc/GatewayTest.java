@@ -225,6 +225,16 @@ class GatewayTest {
         assertEquals("{\"code\":13,\"message\":\"there is an empty key in the header\"}", response.body());
     }
 
+    @ParameterizedTest
+    @CsvSource({"grpc-metadata-a-bin,Grpc-Metadata-A-Bin", "grpc-metadata--bin,Grpc-Metadata--Bin"})
+    void binaryMetadataThatIsNotBase64_isRejected(String name, String displayed) throws Exception {
+        var response = rangeWith(name, "YQ*");
+        assertEquals(400, response.statusCode());
+        assertEquals(
+                "invalid binary header " + displayed + ": illegal base64 data at input byte 2",
+                json(response).get("message").asText());
+    }
+
     @Test
     void streamWithoutAMessage_hasNoMetadata() throws Exception {
         var response = post("/v3/lease/keepalive", "[]");

@@ -6,10 +6,9 @@ import io.actd.grpc.call.Metadata;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.RpcException;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
@@ -19,6 +18,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  */
 record JsonHeaders(Caller caller, boolean trailers) {
     private static final String METADATA = "grpc-metadata-";
+    private static final Pattern INITIAL = Pattern.compile("(?<=^|-)[a-z]");
 
     /**
      * Throws {@link RpcException} for a malformed timeout or binary header.
@@ -70,9 +70,8 @@ record JsonHeaders(Caller caller, boolean trailers) {
             Base64.getDecoder().decode(value);
         } catch (IllegalArgumentException e) {
             int at = value.split("[^A-Za-z0-9+/]", 2)[0].length();
-            var displayed = Arrays.stream(name.split("-"))
-                    .map(word -> word.substring(0, 1).toUpperCase(Locale.ROOT) + word.substring(1))
-                    .collect(Collectors.joining("-"));
+            var displayed =
+                    INITIAL.matcher(name).replaceAll(letter -> letter.group().toUpperCase(Locale.ROOT));
             throw invalid("invalid binary header " + displayed + ": illegal base64 data at input byte " + at);
         }
     }
