@@ -312,8 +312,8 @@ final class Running implements StartState {
                 && !missing.isEmpty()
                 && 2 * missing.size() >= member.voters().size())
             context.emit(new Warn(
-                    "cannot reach a quorum, so no leader can be elected; check the network, the peer URLs and their certificates."
-                            + " Only if most disks are permanently lost, start one member with --force-new-cluster, or restore a backup",
+                    "cannot reach a quorum, so no leader can be elected; start the other members."
+                            + " If they are running, check the network, the peer URLs and their certificates",
                     Map.of("waiting-for", missing)));
         var problem = member.caughtUp() && !isReachable(member) ? unreachable(member) : rules.urlProblem(member);
         if (problem != null) context.emit(new Warn(problem, Map.of()));

@@ -3,6 +3,7 @@ package io.actd.actors.bootstrap;
 import static io.actd.actors.bootstrap.StartFixture.member;
 import static io.actd.actors.bootstrap.StartFixture.urls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.bootstrap.StartFixture.Process;
@@ -29,6 +30,15 @@ class ManualRunningTest extends RunningContract {
         members = List.of(member(1, "a"), member(2, "y"), member(3, "c"));
         elect(one, two);
         assertEquals("", two.protocol.notReadyReason());
+    }
+
+    @Test
+    void peersHaveNotStartedYet_warningAdvisesToStartThemAndNoRecovery() {
+        var one = start(1, "a", "a");
+        fixture.runSeconds(11);
+        var warning = one.only(StartProtocol.Warn.class).message();
+        assertTrue(warning.contains("start the other members"), warning);
+        assertFalse(warning.contains("--force-new-cluster"), warning);
     }
 
     @Test
