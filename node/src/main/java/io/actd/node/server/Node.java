@@ -305,6 +305,7 @@ public final class Node {
             clients = listeners.prepareClients(processor);
             addShutdownTasks(openedMember, clients);
             host.beforeServing(restarter::stop);
+            startHost.stoppable.complete(null);
             listeners.serveStatusWithoutLeader(clients, openedMember, ready);
         } finally {
             await(ready); // if the member has failed meanwhile, report that failure instead

@@ -41,6 +41,9 @@ final class StartHost implements StartDriver.Host {
     /** Complete this once the peer ports are open. No task runs before. */
     final CompletableFuture<Void> listening = new CompletableFuture<>();
 
+    /** Complete this once a signal stops the member gracefully. The warm-up waits for that, so that a signal leaves none of its files. */
+    final CompletableFuture<Void> stoppable = new CompletableFuture<>();
+
     private final NodeConfig config;
     private final TcpNetwork network;
     private volatile boolean shuttingDown;
@@ -106,6 +109,7 @@ final class StartHost implements StartDriver.Host {
 
     private void runWarmUp(CompletableFuture<String> failed) {
         try {
+            stoppable.get();
             process.warmUp(config, memory);
         } catch (Throwable e) { // the member serves whatever has happened
             DataDir.deleteWarmUp(config);
