@@ -20,7 +20,7 @@ public final class Suggestions {
                 : similar.stream().collect(Collectors.joining("\n\t", "\n\nDid you mean this?\n\t", "\n"));
     }
 
-    /** Returns the names that begin with the typed word, or are closest to it and at most two edits away. Leading dashes do not count. */
+    /** Returns the names that begin with the typed word, or are closest to it and at most two edits away. Dashes do not count. */
     public static List<String> similar(String typed, Collection<String> names) {
         var word = withoutDashes(typed).toLowerCase(Locale.ROOT);
         if (word.length() < 2) return List.of();
@@ -34,7 +34,7 @@ public final class Suggestions {
     }
 
     private static String withoutDashes(String name) {
-        return name.replaceFirst("^-+", "");
+        return name.replace("-", "");
     }
 
     /** The Levenshtein distance. */

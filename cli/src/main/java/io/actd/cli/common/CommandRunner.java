@@ -47,6 +47,7 @@ public final class CommandRunner {
      */
     public static int run(CommandLine line, Collection<String> subcommands, String... args) {
         line.setUsageHelpWidth(110);
+        line.setUsageHelpAutoWidth(Boolean.getBoolean("actd.screen"));
         line.setHelpFactory(Synopsis::new);
         line.setExpandAtFiles(false);
         line.setPosixClusteredShortOptionsAllowed(false);

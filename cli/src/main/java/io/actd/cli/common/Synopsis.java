@@ -2,6 +2,7 @@ package io.actd.cli.common;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -19,6 +20,14 @@ final class Synopsis extends Help {
     @Override
     public String synopsis(int headingLength) {
         return String.join("\n" + " ".repeat(headingLength), lines(commandSpec())) + "\n";
+    }
+
+    /** Leaves the examples unwrapped, so that they can be copied from a narrow terminal. */
+    @Override
+    public String footer(Object... params) {
+        return Stream.of(commandSpec().usageMessage().footer())
+                .map(line -> line + "\n")
+                .collect(Collectors.joining());
     }
 
     /** Returns one line for each form of the command. */

@@ -61,6 +61,8 @@ class CommandLineTest {
     void misspelledFlag_getsASuggestion() {
         assertEquals("flag provided but not defined: -datadir\nDid you mean --data-dir?", usageError("--datadir=x"));
         assertEquals("flag provided but not defined: -nmae\nDid you mean --name?", usageError("--nmae"));
+        assertEquals(
+                "flag provided but not defined: -warmup\nDid you mean --warm-up-duration?", usageError("--warmup"));
         assertEquals("flag provided but not defined: -port", usageError("--port"));
     }
 
