@@ -14,6 +14,10 @@
     <image.base>amazoncorretto:25-al2023-headless</image.base>
     <image.base.amd64>${image.base}</image.base.amd64>
     <image.base.arm64>${image.base}</image.base.arm64>
+    <!-- Only the image for the architecture of the build host gets AOT caches, because creating them runs its JVM. -->
+    <training.arch>amd64</training.arch>
+    <training.base>${image.base.amd64}</training.base>
+    <training.image>${project.build.directory}/training-image.tar</training.image>
   </properties>
 
   <dependencies>
@@ -64,6 +68,10 @@
             <configuration><target><ant antfile="release.xml" target="archives"/></target></configuration>
           </execution>
           <execution>
+            <id>aot-caches</id><phase>package</phase><goals><goal>run</goal></goals>
+            <configuration><target><ant antfile="release.xml" target="aot-caches"/></target></configuration>
+          </execution>
+          <execution>
             <id>checksums</id><phase>deploy</phase><goals><goal>run</goal></goals>
             <configuration><target><ant antfile="release.xml" target="checksums"/></target></configuration>
           </execution>
@@ -108,6 +116,22 @@
         </configuration>
         <executions>
           <execution>
+            <!-- The same image as below, but without AOT caches. The execution aot-caches creates them in it. -->
+            <id>training</id><phase>prepare-package</phase><goals><goal>buildTar</goal></goals>
+            <configuration>
+              <from>
+                <image>${training.base}</image>
+                <platforms><platform><os>linux</os><architecture>${training.arch}</architecture></platform></platforms>
+              </from>
+              <extraDirectories>
+                <paths combine.children="append">
+                  <path><from>${project.build.directory}/linux-${training.arch}</from><into>/opt/actd</into></path>
+                </paths>
+              </extraDirectories>
+              <outputPaths><tar>${training.image}</tar></outputPaths>
+            </configuration>
+          </execution>
+          <execution>
             <id>amd64</id><phase>package</phase><goals><goal>buildTar</goal></goals>
             <configuration>
               <from>
@@ -143,4 +167,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>arm64-host</id>
+      <activation><os><arch>aarch64</arch></os></activation>
+      <properties>
+        <training.arch>arm64</training.arch>
+        <training.base>${image.base.arm64}</training.base>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -77,6 +77,14 @@
     <tar destfile="${prefix}.tgz" compression="gzip"><fileset dir="target/stage/deploy/helm"><type type="file"/></fileset></tar>
   </target>
 
+  <!-- The archives have been packed by now, so only the image gets what this adds to target/PLATFORM. -->
+  <target name="aot-caches">
+    <exec executable="sh" failonerror="true">
+      <arg file="train-image.sh"/><arg file="${training.image}"/><arg file="target/linux-${training.arch}"/>
+    </exec>
+    <delete file="${training.image}"/>
+  </target>
+
   <target name="maven-bundle">
     <dated-zip destfile="${prefix}-maven.zip" compress="false">
       <fileset dir="${staging.directory}" includes="**/${project.version}/*" excludes="**/*-tests.jar*"/>

@@ -19,6 +19,8 @@ jobs:
           grep -Fx "  <version>${GITHUB_REF_NAME#v}</version>" pom.xml
           grep -F "## ${GITHUB_REF_NAME#v} (" CHANGELOG.md
           sed -i "s|https://example.org/actd|$GITHUB_SERVER_URL/$GITHUB_REPOSITORY|" pom.xml
+      - name: Allow the user namespace in which the build creates the image's AOT caches
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Build
         run: mvn -B -Prelease ${MAVEN_GPG_KEY:+-Psign} -DskipTests clean deploy
         env:

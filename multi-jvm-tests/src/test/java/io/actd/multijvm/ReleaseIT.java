@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Unpacks what the release build has left in {@code deploy/target/release}, and runs the README's commands from it. */
 @Tag("soak")
@@ -90,17 +91,7 @@ class ReleaseIT {
 
     @Test
     void image_runsTheReadmeAndItsEntrypointWithoutRoot() throws Exception {
-        assumeTrue(run("id", "-u").equals("0"), "chroot needs root");
-        assumeTrue(Files.exists(Path.of(file("-image-" + ARCH + ".tar"))), "the release has no image");
-        Path root = Files.createDirectory(directory.resolve("root"));
-        JsonNode config = unpackImage(root);
-        assertFalse(Files.exists(root.resolve("app/libs")), "Jib has added jars");
-        var command = new ArrayList<>(List.of("unshare", "--mount", "--net", "--pid", "--kill-child"));
-        command.addAll(List.of("sh", "-ec", CONTAINER, "sh", root.toString()));
-        command.addAll(
-                List.of(config.get("User").asText(), config.get("WorkingDir").asText()));
-        config.get("Env").forEach(variable -> command.add(variable.asText()));
-        shell = new ReadmeShell(root.resolve("opt/actd/README.md"), root.resolve("data"), command);
+        JsonNode config = startContainer();
 
         assertEquals("10001", shell.run("id -u").strip());
         for (String usedByChart : List.of("actd", "actdctl", "actdutl", "cat", "curl", "cut", "grep", "sed")) {
@@ -115,6 +106,23 @@ class ReleaseIT {
                 "hello", shell.run("actdctl get greeting --print-value-only").strip());
         shell.run("kill $! && wait");
         shell.runCluster();
+    }
+
+    // bin/actd selects the collector by the container's memory, and both must accept the cache.
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-XX:+UseSerialGC -Xmx128m"})
+    void image_loadsTheClassesOfAllProgramsFromAotCaches(String options) throws Exception {
+        JsonNode config = startContainer();
+        shell.run("export ACTD_JAVA_OPTS='" + options + " -Xlog:class+load,aot*:file=/data/jvm-%p.log'");
+        shell.start(config.get("Entrypoint").get(0).asText());
+        shell.run("actdctl snapshot save saved.db && actdutl snapshot status saved.db && kill $! && wait");
+
+        for (String main : List.of("node.Main", "cli.actdctl.Actdctl", "cli.actdutl.Actdutl")) {
+            String loaded = shell.run("grep -hF ' io.actd." + main + " source: ' jvm-*.log");
+            assertTrue(loaded.contains("source: shared objects file"), loaded);
+        }
+        // Machine code from the build host would crash on a CPU with fewer instructions.
+        shell.run("! grep 'Loaded [1-9][0-9]* AOT code entries' jvm-*.log");
     }
 
     @ParameterizedTest
@@ -202,6 +210,22 @@ class ReleaseIT {
     private Path unpack(String platform) throws Exception {
         run("tar", "-xzf", file("-" + platform + ".tar.gz"));
         return directory.resolve(NAME);
+    }
+
+    /** Starts {@link #shell} in the image for this host's architecture, and returns the image's configuration. */
+    private JsonNode startContainer() throws Exception {
+        assumeTrue(run("id", "-u").equals("0"), "chroot needs root");
+        assumeTrue(Files.exists(Path.of(file("-image-" + ARCH + ".tar"))), "the release has no image");
+        Path root = Files.createDirectory(directory.resolve("root"));
+        JsonNode config = unpackImage(root);
+        assertFalse(Files.exists(root.resolve("app/libs")), "Jib has added jars");
+        var command = new ArrayList<>(List.of("unshare", "--mount", "--net", "--pid", "--kill-child"));
+        command.addAll(List.of("sh", "-ec", CONTAINER, "sh", root.toString()));
+        command.addAll(
+                List.of(config.get("User").asText(), config.get("WorkingDir").asText()));
+        config.get("Env").forEach(variable -> command.add(variable.asText()));
+        shell = new ReadmeShell(root.resolve("opt/actd/README.md"), root.resolve("data"), command);
+        return config;
     }
 
     /** Returns the image's configuration. Ignores whiteouts, which actd's layers do not have. */
