@@ -49,10 +49,10 @@ final class Http2Backlog {
 
     private void ping(ChannelHandlerContext context) {
         pingScheduled = false;
-        if (present && context.channel().isWritable()) {
-            handler.encoder().writePing(context, false, System.nanoTime(), context.newPromise());
-            client.flushSoon();
-        }
+        if (!present || !context.channel().isWritable()) return;
+        handler.encoder().writePing(context, false, System.nanoTime(), context.newPromise());
+        client.flushSoon();
+        // Otherwise the next read schedules the next ping.
         if (client.isPaused()) schedulePing(context);
     }
 }
