@@ -77,7 +77,10 @@ final class Admission implements Requester {
     private Step step = Step.RECEIVING;
     private boolean counted;
     private long stepSinceNanos;
-    private long queuedNanos;
+    /** The time that the request has waited for the event loop: to be read, and for its turn. */
+    private long loopNanos;
+
+    private long memoryNanos;
     private @Nullable CompletableFuture<?> waiter;
     private @Nullable Future<?> timer;
 
@@ -89,8 +92,8 @@ final class Admission implements Requester {
         this.sender = connection.sender(head.token(), route.priority());
         this.share = sender.memory().of(Budget.REQUESTS);
         this.memory = share.reserve();
-        this.queuedNanos = exchange.unreadNanos();
-        this.sinceNanos = System.nanoTime() - queuedNanos;
+        this.loopNanos = exchange.unreadNanos();
+        this.sinceNanos = System.nanoTime() - loopNanos;
         this.timeoutNanos = Metadata.parseTimeoutNanos(Objects.requireNonNullElse(head.field("grpc-timeout"), ""));
     }
 
@@ -102,6 +105,11 @@ final class Admission implements Requester {
     void advance() {
         if (step.compareTo(Step.COMPLETE_AWAITING_MEMORY) >= 0) return;
         var body = exchange.body;
+        if (step == Step.RECEIVING) {
+            // grpc-java sends the headers of a burst before its bodies.
+            loopNanos = Math.max(loopNanos, exchange.unreadNanos());
+            if (rejectIfLate()) return;
+        }
         if (step == Step.COLLECTING) {
             if (body.isTooLong()) exchange.handle();
             else if (body.isComplete()) awaitTurn();
@@ -117,7 +125,6 @@ final class Admission implements Requester {
         int bytes = exchange.body.receivedBytes();
         var queue = connection.queues.complete;
         BooleanSupplier tryAdmit = () -> !yieldsToUpload() && tryReserve(bytes, SPARE_BYTES);
-        if (rejectIfLate()) return;
         if (!queue.hasWaiters(share) && tryAdmit.getAsBoolean()) awaitTurn();
         else if (route.priority() == Priority.STATUS) exchange.handle();
         else if (tryCount()) await(Step.COMPLETE_AWAITING_MEMORY, queue.await(this, share, tryAdmit), this::awaitTurn);
@@ -196,17 +203,17 @@ final class Admission implements Requester {
     }
 
     /**
-     * Rejects a request that has waited for half of its time, or that would wait too long for the log. A rejection shows that the load is more
+     * Rejects a request that has waited for the event loop for half of its time, or that would wait too long for the log. A rejection shows that the load is more
      * than a burst. Queuing then gains nothing, so the following requests of the connection may wait only briefly, as in CoDel.
      */
     private boolean rejectIfLate() {
         if (timeoutNanos <= 0 || !isUnary() || route.priority().isPrivileged()) return false;
-        long allowedNanos = connection.isOverloaded() ? timeoutNanos / OVERLOAD_DIVISOR : timeoutNanos;
-        var overload = queuedNanos > allowedNanos / 2
-                ? new OverloadException(queuedNanos)
-                : connection.port.classifier.overload(route, flow(), allowedNanos - queuedNanos);
+        long allowedNanos = connection.isOverloaded(timeoutNanos) ? timeoutNanos / OVERLOAD_DIVISOR : timeoutNanos;
+        var overload = loopNanos > allowedNanos / 2
+                ? new OverloadException(loopNanos)
+                : connection.port.classifier.overload(route, flow(), allowedNanos - loopNanos);
         if (overload == null) return false;
-        connection.onOverload();
+        connection.onOverload(timeoutNanos);
         exchange.fail(RpcException.of(overload));
         return true;
     }
@@ -235,18 +242,19 @@ final class Admission implements Requester {
 
     /** Returns the time in the queues that the request has left. */
     long queuedNanos() {
-        return queuedNanos;
+        return loopNanos + memoryNanos;
     }
 
     /** Records a request that does not become a call. */
     void recordUnserved(boolean rejected) {
-        connection.port.classifier.recordUnserved(flow(), queuedNanos, rejected);
+        connection.port.classifier.recordUnserved(flow(), queuedNanos(), rejected);
     }
 
     private void enter(Step next) {
         var previous = step;
         step = next;
-        if (previous.isQueued()) queuedNanos += System.nanoTime() - stepSinceNanos;
+        if (previous == Step.AWAITING_TURN) loopNanos += System.nanoTime() - stepSinceNanos;
+        else if (previous.isQueued()) memoryNanos += System.nanoTime() - stepSinceNanos;
         if (next.isQueued()) stepSinceNanos = System.nanoTime();
         if (timer != null) timer.cancel(false);
         if (waiter != null) waiter.complete(null);

@@ -97,6 +97,7 @@ final class ClientConnection extends ChannelDuplexHandler {
     private long undecodedBytes;
     private boolean decoded;
     private long overloadedUntilNanos = System.nanoTime();
+    private long rejectedTimeoutNanos;
     private int framesInTurn;
     private boolean lastReadWasFull;
     private boolean paused;
@@ -258,13 +259,16 @@ final class ClientConnection extends ChannelDuplexHandler {
         updateReading();
     }
 
-    /** Records that a request was rejected because it had to wait too long. */
-    void onOverload() {
-        if (!isOverloaded()) overloadedUntilNanos = System.nanoTime() + OVERLOAD_DURATION.toNanos();
+    /** Records that a request with this timeout was rejected because it had to wait too long. */
+    void onOverload(long timeoutNanos) {
+        if (isOverloaded(timeoutNanos)) return;
+        overloadedUntilNanos = System.nanoTime() + OVERLOAD_DURATION.toNanos();
+        rejectedTimeoutNanos = timeoutNanos;
     }
 
-    boolean isOverloaded() {
-        return overloadedUntilNanos - System.nanoTime() > 0;
+    /** Whether a request was rejected recently although it had about this much time. */
+    boolean isOverloaded(long timeoutNanos) {
+        return timeoutNanos / 2 <= rejectedTimeoutNanos && overloadedUntilNanos - System.nanoTime() > 0;
     }
 
     /** Whether the member leaves the client's bytes in the socket for now. */

@@ -10,13 +10,15 @@ import java.time.Duration;
  * read tells when the following requests were sent. Confined to the event loop.
  */
 final class Http2Backlog {
-    private static final Duration PING_INTERVAL = Duration.ofMillis(50);
+    private static final long MIN_TICK_NANOS = Duration.ofMillis(50).toNanos();
 
     private final Http2ConnectionHandler handler;
     private final ClientConnection client;
 
     private boolean present;
-    private boolean pingScheduled;
+    private boolean tickScheduled;
+    /** Whether the connection has been waiting for bytes since the last tick, without getting any. */
+    private boolean idle;
     /** While there is a backlog, all of it was sent after this time. */
     private long sinceNanos;
 
@@ -25,15 +27,21 @@ final class Http2Backlog {
         this.client = client;
     }
 
-    /** Returns how long the request that is being read has waited at least. */
+    /** Estimates how long the bytes that are being read have waited. A backlog of less than two ticks is not noticed. */
     long waitedNanos() {
-        return present ? Math.max(0, System.nanoTime() - sinceNanos - 2 * PING_INTERVAL.toNanos()) : 0;
+        return present ? Math.max(0, System.nanoTime() - sinceNanos - 2 * tickNanos()) : 0;
+    }
+
+    /** Grows with the backlog, because grpc-go stops reading while 50 acknowledgements are unsent. */
+    private long tickNanos() {
+        return Math.max(MIN_TICK_NANOS, (System.nanoTime() - sinceNanos) / 10);
     }
 
     void onReadComplete(ChannelHandlerContext context) {
         if (!present) sinceNanos = System.nanoTime();
         present = client.mayHaveUnreadBytes();
-        schedulePing(context);
+        idle = false;
+        scheduleTick(context, MIN_TICK_NANOS);
     }
 
     /** Ignores the payloads of other pings. */
@@ -41,18 +49,20 @@ final class Http2Backlog {
         if (sentNanos - sinceNanos > 0 && System.nanoTime() - sentNanos >= 0) sinceNanos = sentNanos;
     }
 
-    private void schedulePing(ChannelHandlerContext context) {
-        if (!present || pingScheduled || !context.channel().isActive()) return;
-        pingScheduled = true;
-        client.schedule(() -> ping(context), PING_INTERVAL);
+    private void scheduleTick(ChannelHandlerContext context, long nanos) {
+        if (!present || tickScheduled || !context.channel().isActive()) return;
+        tickScheduled = true;
+        client.schedule(() -> tick(context), Duration.ofNanos(nanos));
     }
 
-    private void ping(ChannelHandlerContext context) {
-        pingScheduled = false;
-        if (!present || !context.channel().isWritable()) return;
+    private void tick(ChannelHandlerContext context) {
+        tickScheduled = false;
+        // A client that does not read cannot acknowledge a ping, so the age of its requests is unknown.
+        present &= context.channel().isWritable() && (!idle || client.isPaused());
+        if (!present) return;
+        idle = !client.isPaused();
         handler.encoder().writePing(context, false, System.nanoTime(), context.newPromise());
         client.flushSoon();
-        // Otherwise the next read schedules the next ping.
-        if (client.isPaused()) schedulePing(context);
+        scheduleTick(context, tickNanos());
     }
 }
