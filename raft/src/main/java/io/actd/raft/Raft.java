@@ -34,6 +34,7 @@ public final class Raft {
         switch (event) {
             case Event.Tick tick -> {
                 saveCommit = true;
+                state.tick();
                 become(role.tick());
             }
             case Event.Receive receive -> receive(receive.message());
@@ -84,6 +85,9 @@ public final class Raft {
         if (message.to() != state.self()) {
             return;
         }
+        if (message instanceof RequestVote request && isOvertakenCandidate(request)) {
+            state.postponeCampaign();
+        }
         if (message.term() > state.currentTerm()) {
             if (message instanceof RequestVote request && !request.leadershipTransfer() && role.hasCurrentLeader()) {
                 return; // §6, thesis §4.2.3: a member with a current leader neither votes nor adopts the term
@@ -99,6 +103,18 @@ public final class Raft {
         }
         learnCommittedChange(message);
         become(role.receive(message));
+    }
+
+    /**
+     * Returns true if only this member's own elections keep it from voting for the candidate. Without pre-vote, a member with
+     * an outdated membership raises its term at every timeout, and does not tell the voters that it does not know. Such a voter
+     * learns the term from the denial, but would find a later one at its next attempt unless this member waits.
+     */
+    private boolean isOvertakenCandidate(RequestVote request) {
+        return !state.config().preVote()
+                && request.term() <= state.currentTerm()
+                && !state.membership().isVoter(request.from())
+                && request.last().compareTo(state.log().last()) >= 0;
     }
 
     /**

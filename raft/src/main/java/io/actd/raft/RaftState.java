@@ -47,6 +47,9 @@ final class RaftState {
 
     private @Nullable SnapshotMetadata abandoned;
 
+    /** [volatile] ticks for which this member starts no election; negative if it has not postponed one in this term. */
+    private int postponedTicks = -1;
+
     private HardState lastRequestedHardState;
     private Effect.RoleChanged lastRole;
 
@@ -160,6 +163,23 @@ final class RaftState {
         return 1 + random.nextInt((config.electionTicks() + 1) / 2);
     }
 
+    /** Starts no election until the timeout of any other member has elapsed. It has an effect only once in each term. */
+    void postponeCampaign() {
+        if (postponedTicks < 0) {
+            postponedTicks = 2 * config.electionTicks();
+        }
+    }
+
+    boolean isCampaignPostponed() {
+        return postponedTicks > 0;
+    }
+
+    void tick() {
+        if (postponedTicks > 0) {
+            postponedTicks--;
+        }
+    }
+
     long randomReadSequence() {
         return random.nextLong();
     }
@@ -171,6 +191,7 @@ final class RaftState {
         Invariant.check(term > currentTerm, "term-monotonic", term, currentTerm);
         currentTerm = term;
         votedFor = 0;
+        postponedTicks = -1;
     }
 
     /** §5.2: at most one vote per term. */

@@ -60,7 +60,7 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
 
     /** §5.2: starts an election, with a pre-vote if so configured (thesis §9.6). */
     default Role campaign() {
-        if (!state().mayCampaign()) {
+        if (!state().mayCampaign() || state().isCampaignPostponed()) {
             return this;
         }
         return state().config().preVote()

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** §5.1, §5.2 and §5.4.1 of the Raft paper, and pre-vote and check-quorum from the thesis: one test per statement. */
 class ElectionTest {
@@ -419,5 +421,37 @@ class ElectionTest {
         group.restart(2);
         group.elect(3).tickAll(200);
         assertEquals(RoleName.LEADER, group.raft(2).role());
+    }
+
+    // Member 3 knows only the voters 1, 2 and 3, so member 4 hears of its terms only in denials.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 15, 20, 25, 30, 35, 40, 45, 50, 55, 60})
+    void outdatedMembershipWithoutPreVote_unknownVoterWinsItsSecondElection(int ticksAhead) {
+        var group = TestGroup.tuned(SingleNodeFixture::noPreVote, 1, 2, 3).elect(1);
+        group.add(4, Membership.of(Set.of(1L, 2L, 3L), Set.of()), new TestDisk());
+        group.isolate(3);
+        group.change(1, "voter 4").tickAll(2);
+        group.change(1, "remove 2").tickAll(2);
+        group.heal();
+        group.isolate(1);
+        group.isolate(2);
+        group.tick(3, ticksAhead);
+
+        group.elect(4).tickAll(20);
+
+        assertEquals(RoleName.LEADER, group.raft(4).role());
+    }
+
+    @Test
+    void unknownCandidateKeepsAsking_postponesOnlyOneElection() {
+        var group = TestGroup.tuned(SingleNodeFixture::noPreVote, 1, 2, 3).elect(1);
+        group.isolate(1);
+        var request = new RequestVote(4, 2, 1, id(1, 9), false, false, EntryId.ZERO);
+        for (int i = 0; i < 20; i++) {
+            assertEquals(RoleName.FOLLOWER, group.raft(2).role());
+            group.node(2).on(new Event.Receive(request));
+            group.tick(2, 1);
+        }
+        assertEquals(2, group.raft(2).currentTerm());
     }
 }
