@@ -9,6 +9,7 @@ import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.PreviousBuild;
 import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.protocol.RequestId;
@@ -47,7 +48,7 @@ class PreviousFilesIT {
     @BeforeAll
     static void runPreviousRelease() throws Exception {
         var member = SERVERS.start(ServerUnderTest.PREVIOUS_ACTD);
-        var tool = PreviousBuild.home() + "/bin/actdctl";
+        var tool = previousActdctl();
         var endpoints = "--endpoints=" + member.endpoint();
         snapshot = SERVERS.newDirectory().resolve("snapshot.db");
         backup = SERVERS.newDirectory().resolve("backup");
@@ -61,9 +62,7 @@ class PreviousFilesIT {
                     ExtensionGrpc.getQuotaSetMethod(),
                     QuotaSetRequest.newBuilder().setQuota(quota).build());
             client.put("deleted", "v");
-            var command = List.of(
-                    tool, endpoints, "--dial-timeout=60s", "--command-timeout=60s", "backup", "run", backup.toString());
-            try (var saving = new ExternalMember(command, Map.of(), backup.resolveSibling("log"))) {
+            try (var saving = runBackup(tool, member)) {
                 awaitSaved(client.all(0).getHeader().getRevision());
                 client.put("limited/large", "v".repeat(100_000));
                 awaitSaved(client.delete("deleted").getHeader().getRevision());
@@ -87,9 +86,39 @@ class PreviousFilesIT {
     }
 
     @Test
-    void continuousBackup_isVerifiedAndRestored() {
+    void continuousBackup_isRestoredAndContinuedByTheToolsOfBothReleases() {
         run(ACTDCTL, "backup", "verify", backup.toString());
         assertHasEverything(restore("backup", backup));
+
+        try (var member = SERVERS.launch(killed.as(ServerUnderTest.ACTD)).awaitReady();
+                var client = member.connect()) {
+            for (var tool : List.of(previousActdctl(), ACTDCTL)) {
+                try (var saving = runBackup(tool, member)) {
+                    client.put("deleted", tool);
+                    // This reads the first series, so it also shows that the tool has not begun another one.
+                    awaitSaved(client.delete("deleted").getHeader().getRevision());
+                    saving.kill9();
+                }
+            }
+        }
+        run(ACTDCTL, "backup", "verify", backup.toString());
+        assertHasEverything(restore("backup", backup));
+    }
+
+    private static String previousActdctl() {
+        return PreviousBuild.home() + "/bin/actdctl";
+    }
+
+    private static ExternalMember runBackup(String tool, ServerProcess member) {
+        var command = List.of(
+                tool,
+                "--endpoints=" + member.endpoint(),
+                "--dial-timeout=60s",
+                "--command-timeout=60s",
+                "backup",
+                "run",
+                backup.toString());
+        return new ExternalMember(command, Map.of(), backup.resolveSibling("log"));
     }
 
     private static void assertHasEverything(ServerConfig config) {

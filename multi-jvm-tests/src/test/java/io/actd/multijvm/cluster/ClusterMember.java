@@ -12,6 +12,8 @@ import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.multijvm.wal.WalFile;
+import io.actd.persistence.testkit.FailpointSchedule;
+import io.actd.testkit.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +30,12 @@ public final class ClusterMember extends ServerProcess {
             @Nullable FakeTime clock,
             @Nullable SmallDisk smallDisk,
             @Nullable PowerLossDisk powerLossDisk) {}
+
+    /** A member logs this when it starts from a checkpoint. */
+    public static final String CHECKPOINT_LOADED = "loaded the key index from its checkpoint";
+
+    /** A member logs this when it continues to receive a snapshot. */
+    public static final String TRANSFER_RESUMED = "resuming an interrupted snapshot transfer";
 
     private final FaultCounters faults;
     private final Devices devices;
@@ -77,6 +85,35 @@ public final class ClusterMember extends ServerProcess {
         expectExit();
         assertEquals(KILLED, kill9(), this::describeExit);
         faults.record(Kind.KILL);
+    }
+
+    /** Starts the member at a new peer port, without waiting. The flags of its peers keep the old one. */
+    public void relaunchAtNewAddress() {
+        var old = config().address();
+        int port = Ports.free();
+        relaunch(config().at(new ServerConfig.Address(old.host(), old.clientPort(), port, port, old.tls())));
+        faults.record(Kind.ADDRESS_CHANGED);
+    }
+
+    /** Starts the member, kills it after this many steps of saving its key index, and starts it again without waiting. */
+    public void relaunchAndKillInCheckpoint(int steps) {
+        relaunchAndKillAt("checkpoint-after-chunks", steps);
+        faults.record(Kind.KILL_IN_CHECKPOINT);
+    }
+
+    /** Starts the member, kills it after it has stored this many batches of a snapshot, and starts it again without waiting. */
+    public void relaunchAndKillInTransfer(int batches) {
+        relaunchAndKillAt("copy-after-batch", batches);
+        faults.record(Kind.KILL_IN_TRANSFER);
+    }
+
+    private void relaunchAndKillAt(String failpoint, int hit) {
+        var usual = config();
+        relaunch(usual.withEnvironment(FailpointSchedule.environment(failpoint + "=halt(" + hit + ")")));
+        exitExpected = true;
+        assertEquals(KILLED, awaitExit(), this::describeExit);
+        faults.record(Kind.KILL);
+        relaunch(usual);
     }
 
     /** Stops the member with SIGTERM, and returns once it has exited. */
@@ -231,9 +268,4 @@ public final class ClusterMember extends ServerProcess {
         relaunch(config().as(build));
         awaitReady();
     }
-
-    /**
-     * Starts the member with the previous build, which must exit because the cluster has a newer version. Then restores
-     * the current build.
-     */
 }

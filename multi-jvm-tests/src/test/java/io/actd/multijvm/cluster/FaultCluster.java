@@ -25,6 +25,7 @@ import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.auth.UserAddOptions;
+import io.actd.testkit.LogLines;
 import io.actd.testkit.MemberFlags;
 import java.io.IOException;
 import java.net.URI;
@@ -162,7 +163,7 @@ public final class FaultCluster extends Members<ClusterMember>
 
     /** Prepares this many processes with managed membership and three voters, and starts none. */
     public ManagedCluster managed(int size, String... flags) {
-        assumeTrue(program == ServerUnderTest.ACTD, "only actd manages its membership");
+        assumeTrue(program != ServerUnderTest.ETCD, "only actd manages its membership");
         secure = false;
         var configs = configure(size);
         var peerUrls = configs.stream().map(ServerConfig::peerUrl).toList();
@@ -240,8 +241,10 @@ public final class FaultCluster extends Members<ClusterMember>
     /** Starts the default clients, which pause this long between two calls, and returns once writes succeed. */
     public Load lightLoad(Duration thinkTime) {
         load = Load.start(members(), thinkTime, SEED);
-        if (program != ServerUnderTest.ETCD) load.expiringPuts();
-        if (program == ServerUnderTest.ACTD) load.quotaWriters();
+        if (program != ServerUnderTest.ETCD) {
+            load.expiringPuts();
+            load.quotaWriters();
+        }
         return load.awaitWrites(100);
     }
 
@@ -404,6 +407,18 @@ public final class FaultCluster extends Members<ClusterMember>
         if (MemberFlags.isManaged(member(0).config().extraFlags())) TestCounters.add("runs with managed membership", 1);
         finished.extensionCounts().forEach(TestCounters::add);
         faults.counts().forEach((kind, times) -> TestCounters.add(kind.row(), times));
+        TestCounters.add(
+                "lease expiries checked", finished.leases().overdueRounds.size());
+        TestCounters.add("starts from an index checkpoint", timesLogged(ClusterMember.CHECKPOINT_LOADED));
+        TestCounters.add("snapshot transfers resumed", timesLogged(ClusterMember.TRANSFER_RESUMED));
+    }
+
+    /** The number of log lines with this text, of all members and all their starts. */
+    public long timesLogged(String text) {
+        return members().stream()
+                .flatMap(member -> LogLines.of(member.logFile()).all().stream())
+                .filter(line -> line.contains(text))
+                .count();
     }
 
     @Override

@@ -8,6 +8,9 @@ final class FaultCounters {
     /** A kind of fault or change. */
     enum Kind {
         KILL("killed"),
+        KILL_IN_CHECKPOINT("crashed while writing an index checkpoint"),
+        KILL_IN_TRANSFER("crashed while receiving a snapshot"),
+        ADDRESS_CHANGED("peer address changed or wrong"),
         POWER_LOST("power lost"),
         POWER_LOST_EVERYWHERE("power lost everywhere"),
         STOP("stopped"),

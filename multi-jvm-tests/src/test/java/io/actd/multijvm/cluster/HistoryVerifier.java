@@ -17,6 +17,7 @@ import io.actd.testkit.check.RevisionOrderChecker;
 import io.actd.testkit.check.WindowedLinearizabilityChecker;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Runs all checkers on the history that the clients of a fault test recorded. */
@@ -49,7 +50,8 @@ public final class HistoryVerifier {
                         WindowedLinearizabilityChecker.sample(history, WINDOW_OPERATIONS, MAX_WINDOWS)
                                 .failures(),
                         QuotaChecker.check(history.log(), load.usages()),
-                        LeaseChecker.check(history, leases, 1))
+                        LeaseChecker.check(history, leases, 1),
+                        List.copyOf(load.leases().violations))
                 .flatMap(List::stream)
                 .map(Object::toString)
                 .toList();
@@ -78,8 +80,13 @@ public final class HistoryVerifier {
     /** The size of the history, for the log. */
     public String summary() {
         int operations = history.operations().size();
-        return "%d operations, %d without a response, %d revisions, %d leases"
-                .formatted(operations, operations - load.recorder().count(), model.revision(), leases.size());
+        return "%d operations, %d without a response, %d revisions, %d leases, overdue rounds %s"
+                .formatted(
+                        operations,
+                        operations - load.recorder().count(),
+                        model.revision(),
+                        leases.size(),
+                        new TreeSet<>(load.leases().overdueRounds));
     }
 
     private static MvccModel replay(List<Event> log) {

@@ -6,17 +6,22 @@ import io.actd.multijvm.cluster.LeaseRecorder.Lease;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.PutRequest;
+import io.actd.testkit.check.LeaseExpiryChecker;
 import io.actd.testkit.check.LeaseHistory;
 import io.actd.testkit.check.LeaseHistory.Renewal;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Grants a lease with a key, keeps it alive for a while, lets it expire, and begins again with a new lease. */
 final class LeaseHolder {
     private static final int MIN_TTL_SECONDS = 2;
     private static final int DIFFERENT_TTLS = 3;
     private static final Duration BETWEEN_RENEWALS = Duration.ofMillis(600);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
     private static final long IDS_PER_CLIENT = 1_000_000;
 
     private final RecordingClient client;
@@ -31,8 +36,19 @@ final class LeaseHolder {
 
     /** Holds a lease of two to four seconds for this many renewals. Returns false if the outcome of its grant is unknown. */
     boolean holdOneLease(int renewals) {
+        return hold(renewals).isPresent();
+    }
+
+    /** Like {@link #holdOneLease} with one renewal, and then checks that the lease expires in time. */
+    boolean checkOneExpiry(BooleanSupplier stopped) {
+        var held = hold(1);
+        held.ifPresent(lease -> awaitExpiry(lease, stopped));
+        return held.isPresent();
+    }
+
+    private Optional<Lease> hold(int renewals) {
         var lease = new Lease(nextId, MIN_TTL_SECONDS + (int) (nextId++ % DIFFERENT_TTLS));
-        if (!grant(lease)) return false;
+        if (!grant(lease)) return Optional.empty();
         var put = PutRequest.newBuilder()
                 .setKey(EtcdClient.bytes(lease.key()))
                 .setValue(EtcdClient.bytes("held by " + client.number() + " as " + lease.id))
@@ -42,7 +58,39 @@ final class LeaseHolder {
             Await.elapse(BETWEEN_RENEWALS);
             renew(lease);
         }
-        return true;
+        return Optional.of(lease);
+    }
+
+    private void awaitExpiry(Lease lease, BooleanSupplier stopped) {
+        var checker =
+                new LeaseExpiryChecker(Duration.ofSeconds(lease.ttlSeconds), ELECTION_TIMEOUT, lease.unknownKeepAlives);
+        var request = LeaseTimeToLiveRequest.newBuilder().setID(lease.id).build();
+        while (!stopped.getAsBoolean()) {
+            Await.elapse(LeaseExpiryChecker.PAUSE);
+            boolean endsRound = checker.isOverdue(System.nanoTime()) && write();
+            try {
+                var response = client.connection().call(LeaseGrpc.getLeaseTimeToLiveMethod(), request);
+                if (response.getTTL() < 0) {
+                    leases.overdueRounds.add(checker.rounds());
+                    return;
+                }
+                var violation = checker.check(
+                        response.getHeader().getRaftTerm(), response.getTTL(), System.nanoTime(), endsRound);
+                if (!violation.isEmpty()) {
+                    leases.violations.add(violation + ": lease " + lease.id);
+                    return;
+                }
+            } catch (StatusRuntimeException noLeader) {
+                client.failOver();
+            }
+        }
+    }
+
+    private boolean write() {
+        var put = PutRequest.newBuilder()
+                .setKey(EtcdClient.bytes("overdue"))
+                .setValue(EtcdClient.bytes(client.number() + " at " + System.nanoTime()));
+        return client.call(put.build()) == CallOutcome.SUCCEEDED;
     }
 
     private boolean grant(Lease lease) {
@@ -67,6 +115,7 @@ final class LeaseHolder {
             if (response.getTTL() > 0) lease.renewals.add(new Renewal(sent, System.nanoTime()));
             else lease.notFoundNanos = System.nanoTime();
         } catch (StatusRuntimeException unknown) {
+            lease.unknownKeepAlives++;
             client.failOver();
         }
     }

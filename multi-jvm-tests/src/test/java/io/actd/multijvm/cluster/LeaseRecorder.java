@@ -22,6 +22,7 @@ final class LeaseRecorder {
         final int ttlSeconds;
         final List<Renewal> renewals = new ArrayList<>();
         long notFoundNanos = LeaseHistory.NEVER;
+        int unknownKeepAlives;
 
         Lease(long id, int ttlSeconds) {
             this.id = id;
@@ -36,6 +37,12 @@ final class LeaseRecorder {
 
     private final Queue<Lease> granted = new ConcurrentLinkedQueue<>();
     private final Map<String, Long> deletedNanos = new ConcurrentHashMap<>();
+
+    /** The violations that the holders have found while they waited for their leases to expire. */
+    final Queue<String> violations = new ConcurrentLinkedQueue<>();
+
+    /** For each lease whose expiry was checked, the rounds by which it has outlived its deadline. */
+    final Queue<Integer> overdueRounds = new ConcurrentLinkedQueue<>();
 
     void add(Lease lease) {
         granted.add(lease);

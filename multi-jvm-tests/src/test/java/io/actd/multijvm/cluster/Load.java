@@ -45,6 +45,10 @@ public final class Load {
     private static final int RENEWALS = 3;
     private static final int QUOTA_WRITERS = 2;
     private static final int BURST_KEYS = 100;
+
+    /** Sorts before all other keys. */
+    private static final ByteString LARGE_PREFIX = EtcdClient.bytes("/large/");
+
     private static final Duration BETWEEN_EXPIRING_PUTS = Duration.ofMillis(200);
     private static final Duration AFTER_UNKNOWN_OUTCOME = Duration.ofSeconds(1);
 
@@ -152,6 +156,34 @@ public final class Load {
         var client = client(first);
         var holder = new LeaseHolder(client, leases);
         repeat(client, leaseCount, () -> holder.holdOneLease(renewals));
+    }
+
+    /** Adds a client that checks how soon its leases expire. The members must have the default election timeout. */
+    public Load checkLeaseExpiry() {
+        var client = client(0);
+        var holder = new LeaseHolder(client, leases);
+        repeat(client, Long.MAX_VALUE, () -> holder.checkOneExpiry(() -> stopped));
+        return this;
+    }
+
+    /** Puts this many keys with values of 1 MiB, which no client changes afterwards. */
+    public Load putLargeValues(int count) {
+        try (var client = client(0)) {
+            for (int i = 0; i < count; i++)
+                putUntilDone(client, LARGE_PREFIX.concat(EtcdClient.bytes("" + i)), 1 << 20);
+        }
+        return this;
+    }
+
+    private void putUntilDone(RecordingClient client, ByteString key, int valueBytes) {
+        Await.until("a put of " + key.toStringUtf8() + " succeeds", () -> {
+            var value = new byte[valueBytes];
+            random.nextBytes(value);
+            var put = PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFrom(value));
+            boolean succeeded = client.call(put.build()) == CallOutcome.SUCCEEDED;
+            if (!succeeded) client.failOver();
+            return succeeded;
+        });
     }
 
     /** Adds a client that puts keys with a TTL, some of them sequential. Only actd supports them. */
@@ -294,10 +326,10 @@ public final class Load {
         return new History(recorder.operations(), watches.events(), watches.parts(), recorder.mayExpire());
     }
 
-    /** Every lease that is not renewed must expire. The simulation checks how soon it does. */
+    /** Every lease that is not renewed must expire. */
     private void awaitExpiryOfAllLeases() {
         var all = RangeRequest.newBuilder()
-                .setKey(KeyRange.ZERO)
+                .setKey(KeyRange.prefixEnd(LARGE_PREFIX))
                 .setRangeEnd(KeyRange.ZERO)
                 .build();
         Await.pollSlowly("all leases expire", () -> servers.getFirst()
@@ -309,14 +341,7 @@ public final class Load {
 
     private void putLast(ClusterMember server) {
         try (var client = new RecordingClient(List.of(server), 0, recorder)) {
-            Await.until("a put succeeds at " + server, () -> {
-                var put = PutRequest.newBuilder()
-                        .setKey(EtcdClient.bytes("last"))
-                        .setValue(EtcdClient.bytes(client.number() + "." + random.nextLong()));
-                boolean succeeded = client.call(put.build()) == CallOutcome.SUCCEEDED;
-                if (!succeeded) client.failOver();
-                return succeeded;
-            });
+            putUntilDone(client, EtcdClient.bytes("last"), Long.BYTES);
         }
     }
 

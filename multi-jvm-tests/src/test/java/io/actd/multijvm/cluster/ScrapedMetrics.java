@@ -22,7 +22,8 @@ public record ScrapedMetrics(String text) {
 
     /** Scrapes the current metrics. */
     public static ScrapedMetrics of(ServerProcess process) {
-        return new ScrapedMetrics(page(process).map(HttpResponse::body).orElse(""));
+        return new ScrapedMetrics(
+                page(process, "/metrics").map(HttpResponse::body).orElse(""));
     }
 
     /** Scrapes the metrics as soon as the member responds. */
@@ -34,14 +35,21 @@ public record ScrapedMetrics(String text) {
 
     /** The time in the Date header of the member's response, if it responds. */
     static Optional<Instant> date(ServerProcess process) {
-        return page(process)
+        return page(process, "/metrics")
                 .flatMap(response -> response.headers().firstValue("date"))
                 .map(date -> ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME)
                         .toInstant());
     }
 
-    private static Optional<HttpResponse<String>> page(ServerProcess process) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(process.config().clientUrl() + "/metrics"))
+    /** Whether the member passes {@code /readyz}. */
+    public static boolean isReady(ServerProcess process) {
+        return page(process, "/readyz")
+                .filter(response -> response.statusCode() == 200)
+                .isPresent();
+    }
+
+    private static Optional<HttpResponse<String>> page(ServerProcess process, String path) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(process.config().clientUrl() + path))
                 .timeout(Await.TIMEOUT)
                 .build();
         try (HttpClient client =

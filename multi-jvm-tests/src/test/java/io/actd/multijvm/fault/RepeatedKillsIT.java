@@ -1,5 +1,8 @@
 package io.actd.multijvm.fault;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.multijvm.client.Await;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.cluster.Load;
@@ -14,6 +17,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("soak")
 class RepeatedKillsIT {
+    /** Enough for a checkpoint of the key index, and for a snapshot of several batches. */
+    private static final int STORE_MEBIBYTES = 36;
+
+    /** Clients without a pause would take the processors from the members that start. */
+    private static final Duration THINK_TIME = Duration.ofMillis(40);
+
     private final Random random = new Random(FaultCluster.seed());
 
     @RegisterExtension
@@ -22,12 +31,21 @@ class RepeatedKillsIT {
     // Writes need only a majority, so the third member is often killed again while it recovers.
     @Test
     void randomMembersKilledAsSoonAsWritesSucceed_keepAcknowledgedWrites() {
-        Load load = cluster.start(3).load();
-        for (int i = 0; i < FaultCluster.times(10); i++) {
-            killAndLaunchSome();
-            load.awaitWrites(1 + random.nextInt(500));
+        Load load = cluster.start(3, "--snapshot-count=500", "--snapshot-catchup-entries=100")
+                .lightLoad(THINK_TIME)
+                .putLargeValues(STORE_MEBIBYTES)
+                .checkLeaseExpiry();
+        for (int i = 0; i < FaultCluster.times(1); i++) {
+            for (int j = 0; j < 8; j++) {
+                killAndLaunchSome();
+                load.awaitWrites(1 + random.nextInt(100));
+            }
+            killInCheckpoint(cluster.member(random.nextInt(3)));
+            cluster.members().forEach(ClusterMember::awaitReady);
+            // The first member has moved, and could not rejoin with an empty disk at an unrecorded address.
+            killInTransfer(cluster.member(1 + random.nextInt(2)));
         }
-        cluster.members().forEach(ClusterMember::awaitReady);
+        assertTrue(cluster.timesLogged(ClusterMember.CHECKPOINT_LOADED) > 0, "no member has started from a checkpoint");
         load.awaitExtensionsUsed();
     }
 
@@ -35,7 +53,7 @@ class RepeatedKillsIT {
     @Test
     void randomVotersAndReplicasKilled_keepAcknowledgedWritesAndThreeVoters() {
         var managed = cluster.managed(5, "--voter-grace-period=3s").start();
-        Load load = cluster.lightLoad(Duration.ofMillis(20));
+        Load load = cluster.lightLoad(THINK_TIME).checkLeaseExpiry();
         for (int i = 0; i < FaultCluster.times(1); i++) {
             var voters = managed.voters();
             var replaced = voters.get(random.nextInt(voters.size()));
@@ -45,18 +63,40 @@ class RepeatedKillsIT {
             replaced.relaunch();
             for (int j = 0; j < 4; j++) {
                 killAndLaunchSome();
-                load.awaitWrites(1 + random.nextInt(100));
+                load.awaitWrites(1 + random.nextInt(50));
             }
             managed.awaitHealthy();
         }
         load.awaitExtensionsUsed();
     }
 
+    private void killInCheckpoint(ClusterMember member) {
+        member.kill();
+        member.relaunchAndKillInCheckpoint(2 + random.nextInt(3));
+    }
+
+    private void killInTransfer(ClusterMember member) {
+        var sender = cluster.leader();
+        member.kill();
+        member.wipe();
+        member.relaunchAndKillInTransfer(1 + random.nextInt(6));
+        if (sender != member && random.nextBoolean()) {
+            sender.kill();
+            sender.relaunch();
+        }
+        member.log().await(ClusterMember.TRANSFER_RESUMED, Await.TIMEOUT);
+        member.awaitReplaced();
+    }
+
+    /** The first member always returns at a new peer address. */
     private void killAndLaunchSome() {
         var members = new ArrayList<>(cluster.members());
         Collections.shuffle(members, random);
         var killed = members.subList(0, 1 + random.nextInt(members.size()));
         killed.forEach(ClusterMember::kill);
-        killed.forEach(ClusterMember::relaunch);
+        for (var member : killed) {
+            if (member == cluster.member(0)) member.relaunchAtNewAddress();
+            else member.relaunch();
+        }
     }
 }

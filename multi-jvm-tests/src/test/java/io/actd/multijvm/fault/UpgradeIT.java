@@ -4,8 +4,10 @@ import io.actd.multijvm.client.Await;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.cluster.Load;
+import io.actd.multijvm.cluster.ScrapedMetrics;
 import io.actd.multijvm.server.ServerUnderTest;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -48,11 +50,31 @@ class UpgradeIT {
         load.awaitWrites(WRITES);
 
         switchBuild(ServerUnderTest.ACTD, second, load);
+
+        // No new feature has raised the cluster version, so a member can still be rolled back.
+        switchBuild(ServerUnderTest.PREVIOUS_ACTD, first, load);
+        load.awaitExtensionsUsed();
+    }
+
+    @Test
+    void managedRollingUpgradeUnderLoad_keepsThreeVoters() {
+        var managed = cluster.managed(4, "--voter-grace-period=30m").start();
+        Load load = cluster.lightLoad(Duration.ofMillis(100));
+
+        for (ClusterMember member : cluster.members().reversed()) {
+            managed.awaitCaughtUp();
+            switchBuild(ServerUnderTest.ACTD, member, load);
+            managed.awaitHealthy();
+        }
+
+        managed.awaitMembers("m1", "m2", "m3", "m4");
+        load.awaitExtensionsUsed();
     }
 
     private static void switchBuild(ServerUnderTest build, ClusterMember member, Load load) {
         member.stop();
         member.restartAs(build);
+        Await.pollSlowly(member + " passes /readyz", () -> Optional.of(member).filter(ScrapedMetrics::isReady));
         load.awaitWrites(WRITES);
     }
 

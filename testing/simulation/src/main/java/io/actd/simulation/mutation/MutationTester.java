@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import javax.tools.ToolProvider;
 import picocli.CommandLine;
@@ -77,21 +79,37 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
                 description = "the timeout per mutant (default: ${DEFAULT-VALUE})")
         private long timeoutSeconds = 240;
 
+        @Option(
+                names = "--threads",
+                paramLabel = "T",
+                description = "the number of mutants that are tested in parallel (default: all CPUs)")
+        private int threads = Runtime.getRuntime().availableProcessors();
+
         @Parameters(paramLabel = "NAME", description = "tests only the mutants whose names have this prefix")
         private List<String> names = new ArrayList<>();
 
         @Override
-        public Integer call() throws IOException, InterruptedException {
+        public Integer call() throws InterruptedException {
             var root = Path.of("").toAbsolutePath();
             var tester = new MutationTester(
                     root, root.resolve("testing/simulation/target/mutants"), Duration.ofSeconds(timeoutSeconds));
             System.out.println(TABLE_HEADER);
             boolean allCaught = true;
-            for (var mutant : Mutant.all(root.resolve(MUTANTS))) {
-                if (!names.isEmpty() && names.stream().noneMatch(mutant.name()::startsWith)) continue;
-                var result = tester.test(mutant, seeds);
-                System.out.println(result.row());
-                allCaught &= result.caught();
+            try (var pool = Executors.newFixedThreadPool(threads)) {
+                var results = Mutant.all(root.resolve(MUTANTS)).stream()
+                        .filter(mutant -> names.isEmpty() || names.stream().anyMatch(mutant.name()::startsWith))
+                        .map(mutant -> pool.submit(() -> tester.test(mutant, seeds)))
+                        .toList();
+                for (var pending : results) {
+                    try {
+                        var result = pending.get();
+                        System.out.println(result.row());
+                        allCaught &= result.caught();
+                    } catch (ExecutionException e) {
+                        System.err.println(e.getCause());
+                        allCaught = false;
+                    }
+                }
             }
             return allCaught ? 0 : 1;
         }

@@ -9,6 +9,7 @@ import io.actd.simulation.fault.Fault.Kind;
 import io.actd.simulation.runner.FailurePrinter;
 import io.actd.simulation.runner.RunSummary;
 import io.actd.simulation.runner.SimulationRunner;
+import io.actd.simulation.scenario.Scenarios;
 import io.actd.testkit.check.ExtensionCounts;
 import java.io.IOException;
 import java.time.Clock;
@@ -256,6 +257,13 @@ public final class Soak implements Callable<Integer> {
         counts.put("writes repeated with a request ID", result.times(CoverageEvent.WRITE_DEDUPLICATED));
         counts.put("replicas promoted", result.times(CoverageEvent.REPLICA_PROMOTED));
         counts.put(Totals.KILLED, result.faults(Kind.KILL, Kind.OFF));
+        counts.put("crashed while writing an index checkpoint", crashes(result, "checkpoint-"));
+        counts.put("starts from an index checkpoint", result.times(CoverageEvent.STARTED_FROM_CHECKPOINT));
+        counts.put("crashed while receiving a snapshot", crashes(result, "copy-"));
+        counts.put("snapshot transfers resumed", result.times(CoverageEvent.TRANSFER_RESUMED));
+        counts.put(
+                "peer address changed or wrong",
+                result.faults(Kind.ADDRESS_WRONG, Kind.ADDRESS_REUSED, Kind.ADDRESSES_SWAPPED, Kind.ADDRESSES_CHANGED));
         counts.put("disk lost", result.faults(Kind.DISK_LOST));
         counts.put("power lost", result.powerLosses());
         counts.put("power lost everywhere", result.faults(Kind.POWER_LOSS_OF_ALL));
@@ -280,7 +288,16 @@ public final class Soak implements Callable<Integer> {
         return counts;
     }
 
+    private static long crashes(RunSummary result, String failpointPrefix) {
+        return result.crashes().entrySet().stream()
+                .filter(crashes -> crashes.getKey().startsWith(failpointPrefix))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+    }
+
     private Plan plan(long s) {
-        return members == 0 ? Plan.of(s) : Plan.mixed(s, members);
+        if (members != 0) return Plan.mixed(s, members);
+        // A random mix of faults seldom interrupts a snapshot transfer.
+        return Math.floorMod(s, 100) == 1 ? Scenarios.named("D22").plan(s) : Plan.of(s);
     }
 }

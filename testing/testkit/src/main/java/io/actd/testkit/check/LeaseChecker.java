@@ -9,8 +9,8 @@ import java.util.List;
 
 /**
  * Verifies that leases live for at least their TTL, that a lease which is gone is never renewed, and that no key is
- * attached to such a lease (spec L-2, L-4, L-5; track record L1, L3). Only the simulation checks that leases
- * expire in time, because that depends on the speed of the machine.
+ * attached to such a lease (spec L-2, L-4, L-5; track record L1, L3). {@link LeaseExpiryChecker} verifies that
+ * leases do not live too long.
  */
 public final class LeaseChecker {
     private final double fastestClock;
