@@ -9,6 +9,9 @@ import io.actd.cli.common.CompletionCommand;
 import io.actd.cli.common.HelpCommand;
 import io.actd.cli.common.ManCommand;
 import io.actd.cli.common.VersionCommand;
+import io.actd.extensions.Url;
+import io.actd.node.config.SrvRecords;
+import io.actd.node.flag.ConfigException;
 import io.actd.node.rpc.RpcClient;
 import io.actd.node.rpc.TlsOptions;
 import java.io.BufferedOutputStream;
@@ -306,7 +309,12 @@ public final class Actdctl extends CommandGroup {
 
     /** The endpoints as the user wrote them, or as the SRV records list them. */
     List<String> endpoints() {
-        return discoverySrv.isEmpty() ? endpoints : SrvDiscovery.endpoints(discoverySrv, discoverySrvName);
+        if (discoverySrv.isEmpty()) return endpoints;
+        try {
+            return Url.texts(SrvRecords.serviceUrls("etcd-client", discoverySrvName, discoverySrv));
+        } catch (ConfigException e) {
+            throw CommandException.badArguments("no endpoints found in the SRV records of " + discoverySrv);
+        }
     }
 
     List<URI> urls() {

@@ -1,6 +1,7 @@
 package io.actd.cli.actdctl;
 
-import com.google.protobuf.ByteString;
+import static io.actd.cli.actdctl.GoText.printable;
+
 import io.actd.cli.actdctl.ActivityPoller.Report;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.extension.ClientLoad;
@@ -77,7 +78,7 @@ final class ActivityFormat {
 
     private static String row(String member, SlowRequest request) {
         var what = printable(request.getClient()) + " " + request.getMethod()
-                + (request.getKey().isEmpty() ? "" : " " + GoText.printable(request.getKey()))
+                + (request.getKey().isEmpty() ? "" : " " + printable(request.getKey()))
                 + (request.getCode().equals("OK") ? "" : " (" + request.getCode() + ")");
         return REQUEST_ROW.formatted(
                 member,
@@ -96,9 +97,5 @@ final class ActivityFormat {
 
     private static String decimal(double number) {
         return String.format(Locale.ROOT, "%.1f", number);
-    }
-
-    private static String printable(String name) {
-        return GoText.printable(ByteString.copyFromUtf8(name));
     }
 }

@@ -12,17 +12,16 @@ import picocli.CommandLine.Command;
         description = "Lists and disarms alarms.",
         subcommands = {AlarmCommands.ListCommand.class, AlarmCommands.Disarm.class})
 final class AlarmCommands extends CommandGroup {
-    private static int printResponse(ClientCommand command, AlarmResponse response) {
-        return command.printFormatted(
+    private static void printResponse(ClientCommand command, AlarmResponse response) {
+        command.printFormatted(
                 response,
                 () -> response.getAlarmsList()
                         .forEach(alarm -> command.println("memberID:" + Long.toUnsignedString(alarm.getMemberID())
                                 + " alarm:" + alarm.getAlarm() + " ")),
                 () -> {
-                    command.printFields(response.getHeader());
                     for (var alarm : response.getAlarmsList()) {
-                        command.println("\"MemberID\" : " + command.idText(alarm.getMemberID()));
-                        command.println("\"AlarmType\" : " + alarm.getAlarm());
+                        command.printField("MemberID", command.idText(alarm.getMemberID()));
+                        command.printField("AlarmType", alarm.getAlarm());
                         command.println("");
                     }
                 });
@@ -31,7 +30,7 @@ final class AlarmCommands extends CommandGroup {
     @Command(name = "list", description = "Lists active alarms.")
     static final class ListCommand extends ClientCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(0, 0, "alarm list command accepts no arguments");
             requireFormat("simple", "json", "protobuf", "fields");
             var response = call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance());
@@ -39,14 +38,14 @@ final class AlarmCommands extends CommandGroup {
                 printNote(() -> MemberNames.read(client()).text(alarm.getMemberID()) + " has the alarm "
                         + alarm.getAlarm() + ".");
             }
-            return printResponse(this, response);
+            printResponse(this, response);
         }
     }
 
     @Command(name = "disarm", description = "Disarms all alarms. actd clears NOSPACE by itself once there is space.")
     static final class Disarm extends ClientCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(0, 0, "alarm disarm command accepts no arguments");
             requireFormat("simple", "json", "protobuf", "fields");
             var active = call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance());
@@ -58,7 +57,7 @@ final class AlarmCommands extends CommandGroup {
                         .setAlarm(alarm.getAlarm());
                 disarmed.mergeFrom(call(MaintenanceGrpc.getAlarmMethod(), request.build()));
             }
-            return printResponse(this, disarmed.build());
+            printResponse(this, disarmed.build());
         }
     }
 }

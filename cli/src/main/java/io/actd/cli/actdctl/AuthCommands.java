@@ -19,7 +19,7 @@ final class AuthCommands extends CommandGroup {
     @Command(name = "enable", description = "Enables authentication. The user root must exist.")
     static final class Enable extends ClientCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(0, 0, "auth enable command does not accept any arguments");
             AuthEnableResponse response;
             try {
@@ -29,7 +29,7 @@ final class AuthCommands extends CommandGroup {
                 grantRootRole(); // spec CT-22
                 response = call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
             }
-            return printHeaderOnly(response, response.getHeader(), "Authentication Enabled");
+            printHeaderOnly(response, "Authentication Enabled");
         }
 
         private void grantRootRole() {
@@ -51,25 +51,24 @@ final class AuthCommands extends CommandGroup {
     @Command(name = "disable", description = "Disables authentication.")
     static final class Disable extends ClientCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(0, 0, "auth disable command does not accept any arguments");
             var response = call(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
-            return printHeaderOnly(response, response.getHeader(), "Authentication Disabled");
+            printHeaderOnly(response, "Authentication Disabled");
         }
     }
 
     @Command(name = "status", description = "Prints whether authentication is enabled.")
     static final class Status extends ClientCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(0, 0, "auth status command does not accept any arguments");
             requireFormat("simple", "json", "protobuf");
             var response = call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
-            return printFormatted(
+            printFormatted(
                     response,
                     () -> println("Authentication Status: " + response.getEnabled() + "\nAuthRevision: "
-                            + response.getAuthRevision()),
-                    null);
+                            + response.getAuthRevision()));
         }
     }
 }

@@ -104,7 +104,7 @@ final class BackupCommands extends CommandGroup {
         }
 
         @Override
-        int run() {
+        void run() {
             requireArgs(1, 1, "backup run needs one argument: a directory or s3://BUCKET/PREFIX");
             var recorder = new BackupRecorder(
                     flags().settings(),
@@ -123,7 +123,6 @@ final class BackupCommands extends CommandGroup {
             }));
             try {
                 recorder.run();
-                return 0;
             } catch (IOException e) {
                 throw CommandException.error(CommandRunner.reason(e));
             } finally {

@@ -1,7 +1,7 @@
 package io.actd.cli.actdctl;
 
 import com.google.protobuf.Message;
-import io.actd.cli.actdutl.SnapshotVerifier;
+import io.actd.cli.actdutl.StoreFile;
 import io.actd.cli.backup.BackupDirectory;
 import io.actd.cli.backup.BackupSeries;
 import io.actd.cli.backup.SavedSnapshot;
@@ -138,7 +138,7 @@ final class BackupSnapshotter {
         try (var client = new RpcClient(settings)) {
             BackupRecorder.currentHeader(client); // so that the snapshot includes all files that ended before its time
             SnapshotCommands.Save.save(client, part, CHUNK_TIMEOUT.toNanos());
-            long revision = SnapshotVerifier.revision(part);
+            long revision = StoreFile.verify(part);
             return new Download(to, time, revision, hash(revision));
         } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(part);

@@ -58,7 +58,7 @@ final class ChangesCommand extends ClientCommand {
     KubernetesOutput kubernetes = new KubernetesOutput(this);
 
     @Override
-    int run() {
+    void run() {
         requireArgs(0, 1, "changes takes at most one argument: a prefix");
         requireFormat("simple", "json");
         var range = Range.ofPrefixes(args).getFirst();
@@ -84,7 +84,6 @@ final class ChangesCommand extends ClientCommand {
                                 : " are not in this series of the backup."));
             }
         }
-        return 0;
     }
 
     private void print(Change change) {

@@ -8,10 +8,9 @@ import io.actd.extensions.timetravel.Prefixes;
 import io.actd.node.rpc.RpcClient;
 import io.actd.node.rpc.RpcException;
 import io.actd.node.rpc.TlsOptions;
-import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.ResponseHeader;
-import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
@@ -49,15 +48,18 @@ abstract class ClientCommand implements Callable<Integer> {
 
     private @Nullable RpcClient client;
 
-    /** Runs the command, and returns the exit status. */
-    abstract int run() throws InterruptedException;
+    /** A command sets this if it has printed a failure itself. */
+    int exitStatus;
+
+    abstract void run() throws InterruptedException;
 
     @Override
     public final Integer call() {
         if (!FORMATS.contains(format()))
             throw new CommandException(CommandException.BAD_VALUE, "unsupported output format");
         try {
-            return run();
+            run();
+            return exitStatus;
         } catch (RpcException e) {
             throw explained(CommandException.ERROR, e);
         } catch (RpcClient.AuthenticationException e) {
@@ -137,24 +139,31 @@ abstract class ClientCommand implements Callable<Integer> {
 
     /** Fails if the requested format is not among {@code supported}. */
     final void requireFormat(String... supported) {
-        if (!List.of(supported).contains(format())) {
-            throw new CommandException(CommandException.BAD_VALUE, format() + " not supported as output format");
-        }
+        if (!List.of(supported).contains(format())) throw unsupportedFormat();
     }
 
-    /**
-     * Prints a response in the requested format; {@code fields} is null if the command does not support that format.
-     */
-    final int printFormatted(Message response, Runnable simple, @Nullable Runnable fields) {
+    private CommandException unsupportedFormat() {
+        return new CommandException(CommandException.BAD_VALUE, format() + " not supported as output format");
+    }
+
+    /** Prints a response in the requested format, which must not be {@code fields}. */
+    final void printFormatted(Message response, Runnable simple) {
         switch (format()) {
             case "simple" -> simple.run();
             case "json" -> println(GoJson.of(response));
             case "protobuf" -> print(response.toByteString());
-            case "fields" -> Objects.requireNonNull(fields).run();
-            default ->
-                throw new CommandException(CommandException.BAD_VALUE, format() + " not supported as output format");
+            default -> throw unsupportedFormat();
         }
-        return 0;
+    }
+
+    /** Prints a response in the requested format. In the format {@code fields}, its header comes first. */
+    final void printFormatted(Message response, Runnable simple, Runnable fields) {
+        if (format().equals("fields")) {
+            printFields(header(response));
+            fields.run();
+        } else {
+            printFormatted(response, simple);
+        }
     }
 
     /** Lets another command print to the output of this command. */
@@ -163,10 +172,17 @@ abstract class ClientCommand implements Callable<Integer> {
         return command;
     }
 
-    /** Prints a response that has only a header. */
-    final int printHeaderOnly(Message response, ResponseHeader header, String simple) {
-        requireFormat("simple", "json", "protobuf", "fields");
-        return printFormatted(response, () -> println(simple), () -> printFields(header));
+    final void printHeaderOnly(Message response, String simple) {
+        printFormatted(response, () -> println(simple), () -> {});
+    }
+
+    final void printField(String name, Object value) {
+        println("\"" + name + "\" : " + value);
+    }
+
+    static ResponseHeader header(Message response) {
+        return (ResponseHeader)
+                response.getField(response.getDescriptorForType().findFieldByName("header"));
     }
 
     final String idText(long id) {
@@ -174,20 +190,19 @@ abstract class ClientCommand implements Callable<Integer> {
     }
 
     final void printFields(ResponseHeader header) {
-        println("\"ClusterID\" : " + idText(header.getClusterId()));
-        println("\"MemberID\" : " + idText(header.getMemberId()));
-        if (header.getRevision() > 0) println("\"Revision\" : " + header.getRevision());
-        println("\"RaftTerm\" : " + Long.toUnsignedString(header.getRaftTerm()));
+        printField("ClusterID", idText(header.getClusterId()));
+        printField("MemberID", idText(header.getMemberId()));
+        if (header.getRevision() > 0) printField("Revision", header.getRevision());
+        printField("RaftTerm", Long.toUnsignedString(header.getRaftTerm()));
     }
 
     final void printFields(String prefix, KeyValue keyValue) {
-        println("\"" + prefix + "Key\" : " + GoText.quote(keyValue.getKey()));
-        println("\"" + prefix + "CreateRevision\" : " + keyValue.getCreateRevision());
-        println("\"" + prefix + "ModRevision\" : " + keyValue.getModRevision());
-        println("\"" + prefix + "Version\" : " + keyValue.getVersion());
-        println("\"" + prefix + "Value\" : " + GoText.quote(keyValue.getValue()));
-        println("\"" + prefix + "Lease\" : "
-                + (flags().hex ? "%016x".formatted(keyValue.getLease()) : Long.toString(keyValue.getLease())));
+        printField(prefix + "Key", GoText.quote(keyValue.getKey()));
+        printField(prefix + "CreateRevision", keyValue.getCreateRevision());
+        printField(prefix + "ModRevision", keyValue.getModRevision());
+        printField(prefix + "Version", keyValue.getVersion());
+        printField(prefix + "Value", GoText.quote(keyValue.getValue()));
+        printField(prefix + "Lease", flags().hex ? LeaseCommands.hex(keyValue.getLease()) : keyValue.getLease());
     }
 
     final void printKeyValue(KeyValue keyValue, boolean valueOnly) {
@@ -208,20 +223,14 @@ abstract class ClientCommand implements Callable<Integer> {
         return RawArguments.bytes(arg);
     }
 
-    /** The end of the range of all keys with this prefix. */
-    static ByteString prefixEnd(ByteString prefix) {
-        for (int i = prefix.size() - 1; i >= 0; i--) {
-            int last = prefix.byteAt(i) & 0xff;
-            if (last < 0xff) {
-                return prefix.substring(0, i).concat(ByteString.copyFrom(new byte[] {(byte) (last + 1)}));
-            }
-        }
-        return ZERO_BYTE;
-    }
-
     /** A key range, derived from the positional arguments, {@code --prefix} and {@code --from-key}. */
     record Range(ByteString key, ByteString end) {
         static Range of(List<String> args, boolean prefix, boolean fromKey) {
+            if (prefix && fromKey)
+                throw badArguments("`--prefix` and `--from-key` cannot be set at the same time, choose one");
+            if (args.size() > 1 && (prefix || fromKey))
+                throw badArguments(
+                        "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
             var key = bytes(args.getFirst());
             if (prefix) return ofPrefix(key);
             if (fromKey) return new Range(key.isEmpty() ? ZERO_BYTE : key, ZERO_BYTE);
@@ -229,7 +238,8 @@ abstract class ClientCommand implements Callable<Integer> {
         }
 
         static Range ofPrefix(ByteString prefix) {
-            return prefix.isEmpty() ? new Range(ZERO_BYTE, ZERO_BYTE) : new Range(prefix, prefixEnd(prefix));
+            var keys = KeyRange.ofPrefix(prefix);
+            return new Range(keys.key(), keys.end());
         }
 
         /** Returns disjoint, ascending ranges for the keys with any of these prefixes. Without a prefix, that is all keys. */
@@ -241,14 +251,6 @@ abstract class ClientCommand implements Callable<Integer> {
 
         RangeRequest.Builder get() {
             return RangeRequest.newBuilder().setKey(key).setRangeEnd(end);
-        }
-
-        DeleteRangeRequest.Builder delete() {
-            return DeleteRangeRequest.newBuilder().setKey(key).setRangeEnd(end);
-        }
-
-        WatchCreateRequest.Builder watch() {
-            return WatchCreateRequest.newBuilder().setKey(key).setRangeEnd(end).setFragment(true);
         }
     }
 

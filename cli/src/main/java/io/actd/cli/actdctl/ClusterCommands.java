@@ -29,14 +29,13 @@ final class ClusterCommands extends CommandGroup {
         return client.call(ExtensionGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance());
     }
 
-    private static int set(ClientCommand command, String name, MembershipSettings.Builder settings) {
+    private static void set(ClientCommand command, String name, MembershipSettings.Builder settings) {
         command.requireArgs(0, 0, "cluster " + name + " takes no arguments");
         command.requireFormat("simple", "json", "protobuf");
         var response = command.call(
                 ExtensionGrpc.getMembershipSetMethod(),
                 MembershipSetRequest.newBuilder().setSettings(settings).build());
-        return command.printFormatted(
-                response, () -> command.println(ClusterReport.describe(response.getSettings())), null);
+        command.printFormatted(response, () -> command.println(ClusterReport.describe(response.getSettings())));
     }
 
     @Command(
@@ -52,7 +51,7 @@ final class ClusterCommands extends CommandGroup {
         int changes = 10;
 
         @Override
-        int run() {
+        void run() {
             requireArgs(0, 0, "cluster status takes no arguments");
             requireFormat("simple", "table", "json");
             if (changes < 0) throw badArguments("--changes must not be negative");
@@ -62,7 +61,7 @@ final class ClusterCommands extends CommandGroup {
             }
             if (format().equals("json")) println(report.json());
             else print(report.text(format().equals("table") ? Table::toString : Table::toPlainString));
-            return report.isAvailable() ? 0 : CommandException.ERROR;
+            if (!report.isAvailable()) exitStatus = CommandException.ERROR;
         }
     }
 
@@ -88,7 +87,7 @@ final class ClusterCommands extends CommandGroup {
         String replicaGrace;
 
         @Override
-        int run() {
+        void run() {
             var settings = MembershipSettings.newBuilder();
             if (voters != null) settings.setVoters(voters);
             if (leaderZone != null) settings.setLeaderZone(leaderZone);
@@ -100,7 +99,7 @@ final class ClusterCommands extends CommandGroup {
                         GoText.duration("replica-grace-period", replicaGrace).toMillis());
             if (settings.getAllFields().isEmpty())
                 throw badArguments("cluster set needs a setting, such as --voters 5");
-            return set(this, "set", settings);
+            set(this, "set", settings);
         }
     }
 
@@ -114,16 +113,16 @@ final class ClusterCommands extends CommandGroup {
             })
     static final class Pause extends ClientCommand {
         @Override
-        int run() {
-            return set(this, "pause", MembershipSettings.newBuilder().setPaused(true));
+        void run() {
+            set(this, "pause", MembershipSettings.newBuilder().setPaused(true));
         }
     }
 
     @Command(name = "resume", description = "Resumes automatic membership changes.")
     static final class Resume extends ClientCommand {
         @Override
-        int run() {
-            return set(this, "resume", MembershipSettings.newBuilder().setPaused(false));
+        void run() {
+            set(this, "resume", MembershipSettings.newBuilder().setPaused(false));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.actd.cli.actdctl;
 
-import com.google.protobuf.ByteString;
+import static io.actd.cli.actdctl.GoText.printable;
+
 import io.actd.cli.common.PointInTime;
 import io.actd.cli.common.Table;
 import io.actd.extensions.doctor.Survivors;
@@ -214,9 +215,5 @@ final class ClusterReport {
         return Stream.of(texts)
                 .map(text -> text.isEmpty() ? "-" : printable(text))
                 .toArray(String[]::new);
-    }
-
-    private static String printable(String text) {
-        return GoText.printable(ByteString.copyFromUtf8(text));
     }
 }

@@ -16,13 +16,12 @@ final class CompactionCommand extends ClientCommand {
     boolean physical;
 
     @Override
-    int run() {
+    void run() {
         requireArgs(1, 1, "compaction command needs 1 argument");
         long revision = GoText.number(args.getFirst(), 10, true, "", "", 1);
         var request = CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical);
         var timeout = physical ? Duration.ZERO : flags().timeout();
         client().call(KVGrpc.getCompactMethod(), request.build(), timeout);
         println("compacted revision " + revision);
-        return 0;
     }
 }

@@ -16,8 +16,8 @@ final class DefragCommand extends PerEndpointCommand {
     private static final long POLL_NANOS = 1_000_000_000;
 
     @Override
-    int run() {
-        boolean failed = false;
+    void run() {
+
         for (var server : servers()) {
             long started = System.nanoTime();
             var member = "etcd member[" + server.name() + "]. took ";
@@ -25,12 +25,11 @@ final class DefragCommand extends PerEndpointCommand {
                 defragment(client, flags().timeoutOr(DEFAULT_TIMEOUT).toNanos());
                 println("Finished defragmenting " + member + GoText.duration(System.nanoTime() - started));
             } catch (RpcException e) {
-                failed = true;
+                exitStatus = CommandException.ERROR;
                 printError("Failed to defragment " + member + GoText.duration(System.nanoTime() - started) + ". ("
                         + e.text() + ")");
             }
         }
-        return failed ? CommandException.ERROR : 0;
     }
 
     /** The API reports no progress, so this shows how the unused space of the store shrinks. */

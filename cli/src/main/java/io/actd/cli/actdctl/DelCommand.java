@@ -3,7 +3,6 @@ package io.actd.cli.actdctl;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.KVGrpc;
-import io.actd.statemachine.kv.Range;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,22 +28,22 @@ final class DelCommand extends ClientCommand {
 
     DeleteRangeRequest request() {
         requireArgs(1, 2, "del command needs one argument as key and an optional argument as range_end");
-        if (prefix && fromKey)
-            throw badArguments("`--prefix` and `--from-key` cannot be set at the same time, choose one");
-        if (args.size() > 1 && (prefix || fromKey)) {
-            throw badArguments("too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
-        }
+
         var keys = Range.of(args, prefix, fromKey);
-        return keys.delete().setPrevKv(prevKv).build();
+        return DeleteRangeRequest.newBuilder()
+                .setKey(keys.key())
+                .setRangeEnd(keys.end())
+                .setPrevKv(prevKv)
+                .build();
     }
 
     @Override
-    int run() throws InterruptedException {
+    void run() throws InterruptedException {
         requireFormat("simple", "json", "protobuf", "fields");
         var request = request();
         if (args.size() > 1 && !range) warnAndWait();
         requestId.applyTo(this);
-        return print(call(KVGrpc.getDeleteRangeMethod(), request));
+        print(call(KVGrpc.getDeleteRangeMethod(), request));
     }
 
     private void warnAndWait() throws InterruptedException {
@@ -54,16 +53,15 @@ final class DelCommand extends ClientCommand {
         Thread.sleep(WARNING_DELAY_MILLIS);
     }
 
-    int print(DeleteRangeResponse response) {
-        return printFormatted(
+    void print(DeleteRangeResponse response) {
+        printFormatted(
                 response,
                 () -> {
                     println(response.getDeleted());
                     response.getPrevKvsList().forEach(kv -> printKeyValue(kv, false));
                 },
                 () -> {
-                    printFields(response.getHeader());
-                    println("\"Deleted\" : " + response.getDeleted());
+                    printField("Deleted", response.getDeleted());
                     response.getPrevKvsList().forEach(kv -> printFields("Prev", kv));
                 });
     }

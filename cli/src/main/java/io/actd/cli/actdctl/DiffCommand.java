@@ -46,7 +46,7 @@ final class DiffCommand extends ClientCommand {
     KubernetesOutput kubernetes = new KubernetesOutput(this);
 
     @Override
-    int run() {
+    void run() {
         if (from == null && revisions.isEmpty()) throw badArguments("diff needs --rev or --from: the earlier revision");
         requireFormat("simple");
         var compared = new ArrayList<PointInTime>();
@@ -61,7 +61,6 @@ final class DiffCommand extends ClientCommand {
             var after = history.keys(toLatest ? null : compared.getLast(), ranges);
             filter.merge(before.keyValues(), after.keyValues(), this::printDifference);
         }
-        return 0;
     }
 
     private void printDifference(@Nullable KeyValue old, @Nullable KeyValue now) {

@@ -40,7 +40,7 @@ final class DoctorCommand extends ClientCommand {
     int events = 10;
 
     @Override
-    int run() {
+    void run() {
         requireArgs(0, 0, "doctor takes no arguments");
         requireFormat("simple", "json");
         if (events < 0) throw badArguments("--events must not be negative");
@@ -67,7 +67,7 @@ final class DoctorCommand extends ClientCommand {
         var recent = response.getEventsList().stream().limit(events).toList();
         if (format().equals("json")) printJson(findings, recent, best.isPresent());
         else printText(findings, recent);
-        return findings.isEmpty() ? 0 : CommandException.ERROR;
+        if (!findings.isEmpty()) exitStatus = CommandException.ERROR;
     }
 
     private static DiagnoseResponse diagnose(RpcClient.Settings settings) {

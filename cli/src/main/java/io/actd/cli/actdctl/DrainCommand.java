@@ -38,7 +38,7 @@ final class DrainCommand extends ClientCommand {
     private String progress = "";
 
     @Override
-    int run() throws InterruptedException {
+    void run() throws InterruptedException {
         requireArgs(1, 1, "cluster drain takes the name of one member");
         requireFormat("simple", "json", "protobuf", "fields");
         var name = args.getFirst();
@@ -47,10 +47,7 @@ final class DrainCommand extends ClientCommand {
                 ExtensionGrpc.getMemberDrainMethod(),
                 MemberDrainRequest.newBuilder().setName(name).setCancel(cancel).build());
         if (!cancel) awaitRemoval(name, client().settings().withEndpoints(endpoints(before)));
-        return printHeaderOnly(
-                response,
-                response.getHeader(),
-                "Member " + name + (cancel ? " may stay or join again" : " has left the cluster"));
+        printHeaderOnly(response, "Member " + name + (cancel ? " may stay or join again" : " has left the cluster"));
     }
 
     /** Adds the members' URLs, because the only endpoint may be the member that leaves. Never falls back from TLS to plaintext. */

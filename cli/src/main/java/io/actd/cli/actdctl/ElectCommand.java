@@ -22,7 +22,7 @@ final class ElectCommand extends ClientCommand {
     boolean listen;
 
     @Override
-    int run() throws InterruptedException {
+    void run() throws InterruptedException {
         requireArgs(1, 2, "elect takes one election name argument and an optional proposal argument");
         if (args.size() == 1 && !listen) throw badArguments("no proposal argument but -l not set");
         requireFormat("simple", "json", "protobuf", "fields");

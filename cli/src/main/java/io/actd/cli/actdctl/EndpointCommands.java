@@ -1,10 +1,12 @@
 package io.actd.cli.actdctl;
 
+import com.google.common.collect.Lists;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.Table;
 import io.actd.node.rpc.RpcException;
 import io.actd.protocol.ByteSizes;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
@@ -17,8 +19,11 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,7 +35,6 @@ import picocli.CommandLine.Option;
 final class EndpointCommands extends CommandGroup {
     @Command(name = "health", description = "Checks the health of each endpoint.")
     static final class Health extends PerEndpointCommand {
-        private static final String DENIED = "etcdserver: permission denied";
 
         private record EndpointHealth(String endpoint, boolean healthy, String took, String error) {
             GoJson json() {
@@ -43,7 +47,7 @@ final class EndpointCommands extends CommandGroup {
         }
 
         @Override
-        int run() {
+        void run() {
             requireFormat("simple", "json", "fields", "table");
             var all = servers().stream().map(this::checkHealth).toList();
             switch (format()) {
@@ -52,10 +56,10 @@ final class EndpointCommands extends CommandGroup {
                     println(GoJson.of(all.stream().map(EndpointHealth::json).toList()));
                 case "fields" -> {
                     for (var result : all) {
-                        println("\"Endpoint\" : " + GoText.quote(result.endpoint));
-                        println("\"Health\" : " + result.healthy);
-                        println("\"Took\" : " + result.took);
-                        println("\"Error\" : " + result.error);
+                        printField("Endpoint", GoText.quote(result.endpoint));
+                        printField("Health", result.healthy);
+                        printField("Took", result.took);
+                        printField("Error", result.error);
                         println("");
                     }
                 }
@@ -66,7 +70,6 @@ final class EndpointCommands extends CommandGroup {
                 }
             }
             if (!all.stream().allMatch(EndpointHealth::healthy)) throw CommandException.error("unhealthy cluster");
-            return 0;
         }
 
         private void simple(EndpointHealth result) {
@@ -85,7 +88,7 @@ final class EndpointCommands extends CommandGroup {
                 try {
                     client.call(KVGrpc.getRangeMethod(), request);
                 } catch (RpcException e) {
-                    if (!e.text().equals(DENIED)) throw e;
+                    if (!e.text().equals(EtcdError.PERMISSION_DENIED.text())) throw e;
                 }
                 var active = client.call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance());
                 if (active.getAlarmsCount() > 0) {
@@ -103,107 +106,93 @@ final class EndpointCommands extends CommandGroup {
 
     /** Makes the same call at each endpoint, and prints a row for each response. */
     private abstract static class Report<R> extends PerEndpointCommand {
-        abstract List<String> cells(String endpoint, R response);
+        private final Map<String, Function<R, Object>> columns = new LinkedHashMap<>();
+
+        /** Adds a column after that of the endpoint. */
+        final void column(String title, Function<R, Object> value) {
+            columns.put(title, value);
+        }
 
         abstract void fields(String endpoint, R response);
 
-        final <Q> int report(String subject, MethodDescriptor<Q, R> method, Q request, Duration timeout, Table table) {
+        final <Q> void report(String subject, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
             requireFormat("simple", "json", "fields", "table");
+            var table = new Table(Lists.asList("Endpoint", columns.keySet().toArray(String[]::new))
+                    .toArray(String[]::new));
             var json = new ArrayList<GoJson>();
             var jsonName = Objects.requireNonNull(method.getBareMethodName());
-            int status = 0;
+
             for (var server : servers()) {
                 try (var client = server.client()) {
                     var response = client.call(method, request, timeout);
+                    var cells = new ArrayList<>(List.of(server.name()));
+                    columns.values()
+                            .forEach(value -> cells.add(value.apply(response).toString()));
                     switch (format()) {
-                        case "simple" -> println(String.join(", ", cells(server.name(), response)));
+                        case "simple" -> println(String.join(", ", cells));
                         case "json" ->
                             json.add(new GoJson().put("Endpoint", server.name()).put(jsonName, response));
                         case "fields" -> fields(server.name(), response);
-                        default -> table.row(cells(server.name(), response).toArray(String[]::new));
+                        default -> table.row(cells.toArray(String[]::new));
                     }
                 } catch (RpcException e) {
-                    status = CommandException.ERROR;
+                    exitStatus = CommandException.ERROR;
                     printError(
                             "Failed to get the " + subject + " of endpoint " + server.name() + " (" + e.text() + ")");
                 }
             }
             if (format().equals("json")) println(GoJson.of(json));
             if (format().equals("table")) print(table.toString());
-            return status;
         }
     }
 
     @Command(name = "status", description = "Prints the version, size, role and Raft indexes of each endpoint.")
     static final class Status extends Report<StatusResponse> {
         @Override
-        int run() {
-            var table = new Table(
-                    "Endpoint",
-                    "ID",
-                    "Version",
-                    "Storage Version",
-                    "DB Size",
-                    "In Use",
+        void run() {
+            column("ID", status -> Long.toHexString(status.getHeader().getMemberId()));
+            column("Version", StatusResponse::getVersion);
+            column("Storage Version", StatusResponse::getStorageVersion);
+            column("DB Size", status -> ByteSizes.text(status.getDbSize()));
+            column("In Use", status -> ByteSizes.text(status.getDbSizeInUse()));
+            column(
                     "Percentage Not In Use",
-                    "Quota",
+                    status -> 100 * (status.getDbSize() - status.getDbSizeInUse()) / Math.max(1, status.getDbSize())
+                            + "%");
+            column("Quota", status -> ByteSizes.text(status.getDbSizeQuota()));
+            column(
                     "Is Leader",
-                    "Is Learner",
-                    "Raft Term",
-                    "Raft Index",
-                    "Raft Applied Index",
-                    "Errors",
-                    "Downgrade Target Version",
-                    "Downgrade Enabled");
-            return report(
-                    "status",
-                    MaintenanceGrpc.getStatusMethod(),
-                    StatusRequest.getDefaultInstance(),
-                    flags().timeout(),
-                    table);
-        }
-
-        @Override
-        List<String> cells(String endpoint, StatusResponse status) {
-            long id = status.getHeader().getMemberId();
-            long unused = status.getDbSize() - status.getDbSizeInUse();
-            return List.of(
-                    endpoint,
-                    Long.toHexString(id),
-                    status.getVersion(),
-                    status.getStorageVersion(),
-                    ByteSizes.text(status.getDbSize()),
-                    ByteSizes.text(status.getDbSizeInUse()),
-                    100 * unused / Math.max(1, status.getDbSize()) + "%",
-                    ByteSizes.text(status.getDbSizeQuota()),
-                    "" + (status.getLeader() == id),
-                    "" + status.getIsLearner(),
-                    "" + status.getRaftTerm(),
-                    "" + status.getRaftIndex(),
-                    "" + status.getRaftAppliedIndex(),
-                    String.join(", ", status.getErrorsList()),
-                    status.getDowngradeInfo().getTargetVersion(),
-                    "" + status.getDowngradeInfo().getEnabled());
+                    status -> status.getLeader() == status.getHeader().getMemberId());
+            column("Is Learner", StatusResponse::getIsLearner);
+            column("Raft Term", StatusResponse::getRaftTerm);
+            column("Raft Index", StatusResponse::getRaftIndex);
+            column("Raft Applied Index", StatusResponse::getRaftAppliedIndex);
+            column("Errors", status -> String.join(", ", status.getErrorsList()));
+            column("Downgrade Target Version", status -> status.getDowngradeInfo()
+                    .getTargetVersion());
+            column("Downgrade Enabled", status -> status.getDowngradeInfo().getEnabled());
+            report("status", MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), flags().timeout());
         }
 
         @Override
         void fields(String endpoint, StatusResponse status) {
             printFields(status.getHeader());
-            println("\"Version\" : " + GoText.quote(status.getVersion()));
-            println("\"StorageVersion\" : " + GoText.quote(status.getStorageVersion()));
-            println("\"DBSize\" : " + status.getDbSize());
-            println("\"DBSizeInUse\" : " + status.getDbSizeInUse());
-            println("\"DBSizeQuota\" : " + status.getDbSizeQuota());
-            println("\"Leader\" : " + idText(status.getLeader()));
-            println("\"IsLearner\" : " + status.getIsLearner());
-            println("\"RaftIndex\" : " + status.getRaftIndex());
-            println("\"RaftAppliedIndex\" : " + status.getRaftAppliedIndex());
+            printField("Version", GoText.quote(status.getVersion()));
+            printField("StorageVersion", GoText.quote(status.getStorageVersion()));
+            printField("DBSize", status.getDbSize());
+            printField("DBSizeInUse", status.getDbSizeInUse());
+            printField("DBSizeQuota", status.getDbSizeQuota());
+            printField("Leader", idText(status.getLeader()));
+            printField("IsLearner", status.getIsLearner());
+            printField("RaftIndex", status.getRaftIndex());
+            printField("RaftAppliedIndex", status.getRaftAppliedIndex());
             println("\"Errors\" : ["
                     + status.getErrorsList().stream().map(GoText::quote).collect(Collectors.joining(" ")) + "]");
-            println("\"Endpoint\" : " + GoText.quote(endpoint));
-            println("\"DowngradeTargetVersion\" : "
-                    + GoText.quote(status.getDowngradeInfo().getTargetVersion()));
-            println("\"DowngradeEnabled\" : " + status.getDowngradeInfo().getEnabled());
+            printField("Endpoint", GoText.quote(endpoint));
+            printField(
+                    "DowngradeTargetVersion",
+                    GoText.quote(status.getDowngradeInfo().getTargetVersion()));
+            printField("DowngradeEnabled", status.getDowngradeInfo().getEnabled());
             println("");
         }
     }
@@ -216,23 +205,19 @@ final class EndpointCommands extends CommandGroup {
         long revision;
 
         @Override
-        int run() {
+        void run() {
             var request = HashKVRequest.newBuilder().setRevision(revision).build();
-            var table = new Table("Endpoint", "Hash", "Hash Revision");
-            return report("hash", MaintenanceGrpc.getHashKVMethod(), request, flags().scanTimeout(), table);
-        }
-
-        @Override
-        List<String> cells(String endpoint, HashKVResponse hash) {
-            return List.of(endpoint, Integer.toUnsignedString(hash.getHash()), "" + hash.getHashRevision());
+            column("Hash", hash -> Integer.toUnsignedString(hash.getHash()));
+            column("Hash Revision", HashKVResponse::getHashRevision);
+            report("hash", MaintenanceGrpc.getHashKVMethod(), request, flags().scanTimeout());
         }
 
         @Override
         void fields(String endpoint, HashKVResponse hash) {
             printFields(hash.getHeader());
-            println("\"Endpoint\" : " + GoText.quote(endpoint));
-            println("\"Hash\" : " + Integer.toUnsignedString(hash.getHash()));
-            println("\"HashRevision\" : " + hash.getHashRevision());
+            printField("Endpoint", GoText.quote(endpoint));
+            printField("Hash", Integer.toUnsignedString(hash.getHash()));
+            printField("HashRevision", hash.getHashRevision());
             println("");
         }
     }

@@ -107,19 +107,17 @@ final class GetCommand extends ClientCommand {
     private RangeRequest.Builder requestWithoutRevision() {
         if (args.isEmpty())
             throw badArguments("get command needs one argument as key and an optional argument as range_end");
-        if (prefix && fromKey)
-            throw badArguments("`--prefix` and `--from-key` cannot be set at the same time, choose one");
+
+        var range = Range.of(args, prefix, fromKey);
         if (keysOnly && countOnly)
             throw badArguments("`--keys-only` and `--count-only` cannot be set at the same time, choose one");
-        if (args.size() > 1 && (prefix || fromKey)) {
-            throw badArguments("too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
-        }
+
         if (!consistency.equals("l") && !consistency.equals("s")) {
             throw new CommandException(CommandException.BAD_VALUE, "unknown consistency flag \"" + consistency + "\"");
         }
         if (!at.isEmpty() && revision != 0)
             throw badArguments("`--at` and `--rev` cannot be set at the same time, choose one");
-        var range = Range.of(args, prefix, fromKey);
+
         return range.get()
                 .setLimit(limit)
                 .setSortOrder(sortOrder())
@@ -150,7 +148,7 @@ final class GetCommand extends ClientCommand {
     }
 
     @Override
-    int run() {
+    void run() {
         var request =
                 backup.location == null ? request() : requestWithoutRevision().build();
         if (countOnly && !format().equals("fields"))
@@ -159,9 +157,9 @@ final class GetCommand extends ClientCommand {
             throw badArguments("print-value-only is only for `--write-out=simple`");
         requireFormat("simple", "json", "protobuf", "fields");
         try (var history = backup.open(this)) {
-            if (history instanceof BackupHistory saved) return print(readBackup(saved, request));
+            if (history instanceof BackupHistory saved) print(readBackup(saved, request));
+            else print(stream ? readStreamed(request) : call(KVGrpc.getRangeMethod(), request));
         }
-        return print(stream ? readStreamed(request) : call(KVGrpc.getRangeMethod(), request));
     }
 
     private RangeResponse readBackup(BackupHistory saved, RangeRequest request) {
@@ -184,13 +182,12 @@ final class GetCommand extends ClientCommand {
         return all.build();
     }
 
-    int print(RangeResponse response) {
-        return printFormatted(
+    void print(RangeResponse response) {
+        printFormatted(
                 response, () -> response.getKvsList().forEach(kv -> kubernetes.printKeyValue(kv, valueOnly)), () -> {
-                    printFields(response.getHeader());
                     response.getKvsList().forEach(kv -> printFields("", kv));
-                    println("\"More\" : " + response.getMore());
-                    println("\"Count\" : " + response.getCount());
+                    printField("More", response.getMore());
+                    printField("Count", response.getCount());
                 });
     }
 }

@@ -135,4 +135,8 @@ final class GoText {
         var quoted = quote(bytes);
         return quoted.substring(1, quoted.length() - 1);
     }
+
+    static String printable(String text) {
+        return printable(ByteString.copyFromUtf8(text));
+    }
 }

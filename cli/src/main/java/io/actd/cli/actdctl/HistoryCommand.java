@@ -51,19 +51,18 @@ final class HistoryCommand extends ClientCommand {
     private boolean existed;
 
     @Override
-    int run() {
+    void run() {
         requireArgs(1, 1, "history needs one argument: the key");
         requireFormat("simple", "json");
         var key = bytes(args.getFirst());
         if (key.isEmpty()) throw CommandException.error(EtcdError.KEY_NOT_PROVIDED.text());
-        if (limit <= 0) return 0;
+        if (limit <= 0) return;
         try (var history = backup.open(this)) {
             switch (history) {
                 case ClusterHistory cluster -> printFromCluster(cluster, key);
                 case BackupHistory saved -> printFromBackup(saved, key);
             }
         }
-        return 0;
     }
 
     private void printFromCluster(ClusterHistory cluster, ByteString key) {

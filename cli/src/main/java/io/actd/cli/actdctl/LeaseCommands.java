@@ -1,5 +1,6 @@
 package io.actd.cli.actdctl;
 
+import com.google.protobuf.Message;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandGroup;
 import io.actd.node.rpc.RpcException;
@@ -11,7 +12,7 @@ import io.actd.protocol.api.LeaseLeasesRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
-import io.actd.protocol.api.ResponseHeader;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,48 +39,46 @@ final class LeaseCommands extends CommandGroup {
                 arg, 16, true, "bad lease ID arg (", "), expecting ID in Hex", CommandException.BAD_ARGUMENTS);
     }
 
-    /** Inlines the header's fields: in lease responses, Go embeds the header. */
-    private static GoJson json(ResponseHeader header) {
-        return GoJson.object(header, false);
+    private abstract static class LeaseCommand extends ClientCommand {
+        /** @param json adds to the fields of the header, which Go embeds in the responses about leases */
+        final void print(Message response, UnaryOperator<GoJson> json, Runnable simple, Runnable fields) {
+            if (format().equals("json")) println(json.apply(GoJson.object(header(response), false)));
+            else printFormatted(response, simple, fields);
+        }
     }
 
     @Command(name = "grant", customSynopsis = "SECONDS", description = "Creates a lease.")
-    static final class Grant extends ClientCommand {
+    static final class Grant extends LeaseCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(1, 1, "lease grant command needs TTL argument");
             requireFormat("simple", "json", "protobuf", "fields");
             long ttl = GoText.number(args.getFirst(), 10, true, "bad TTL (", ")", CommandException.BAD_ARGUMENTS);
             var request = LeaseGrantRequest.newBuilder().setTTL(ttl).build();
             var response = call(LeaseGrpc.getLeaseGrantMethod(), request);
-            if (format().equals("json")) {
-                println(json(response.getHeader())
-                        .put("ID", response.getID())
-                        .put("TTL", response.getTTL())
-                        .put("Error", response.getError()));
-                return 0;
-            }
-            return printFormatted(
+            print(
                     response,
+                    json -> json.put("ID", response.getID())
+                            .put("TTL", response.getTTL())
+                            .put("Error", response.getError()),
                     () -> println("lease " + hex(response.getID()) + " granted with TTL(" + response.getTTL() + "s)"),
                     () -> {
-                        printFields(response.getHeader());
-                        println("\"ID\" : " + response.getID());
-                        println("\"TTL\" : " + response.getTTL());
+                        printField("ID", response.getID());
+                        printField("TTL", response.getTTL());
                     });
         }
     }
 
     @Command(name = "revoke", customSynopsis = "ID", description = "Revokes a lease and deletes its keys.")
-    static final class Revoke extends ClientCommand {
+    static final class Revoke extends LeaseCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(1, 1, "lease revoke command needs 1 argument");
             long id = id(args.getFirst());
             try {
                 var request = LeaseRevokeRequest.newBuilder().setID(id).build();
                 var response = call(LeaseGrpc.getLeaseRevokeMethod(), request);
-                return printHeaderOnly(response, response.getHeader(), "lease " + hex(id) + " revoked");
+                printHeaderOnly(response, "lease " + hex(id) + " revoked");
             } catch (RpcException e) {
                 throw CommandException.error("failed to revoke lease (" + e.text() + ")");
             }
@@ -87,12 +86,12 @@ final class LeaseCommands extends CommandGroup {
     }
 
     @Command(name = "timetolive", customSynopsis = "ID", description = "Prints the remaining TTL of a lease.")
-    static final class TimeToLive extends ClientCommand {
+    static final class TimeToLive extends LeaseCommand {
         @Option(names = "--keys", description = "also lists the attached keys")
         boolean keys;
 
         @Override
-        int run() {
+        void run() {
             requireArgs(1, 1, "lease timetolive command needs lease ID as argument");
             requireFormat("simple", "json", "protobuf", "fields");
             var request = LeaseTimeToLiveRequest.newBuilder()
@@ -100,21 +99,19 @@ final class LeaseCommands extends CommandGroup {
                     .setKeys(keys)
                     .build();
             var response = call(LeaseGrpc.getLeaseTimeToLiveMethod(), request);
-            if (format().equals("json")) {
-                println(json(response.getHeader())
-                        .put("id", response.getID())
-                        .put("ttl", response.getTTL())
-                        .put("granted-ttl", response.getGrantedTTL())
-                        .put("keys", response.getKeysCount() == 0 ? null : response.getKeysList()));
-                return 0;
-            }
-            return printFormatted(response, () -> println(simple(response)), () -> {
-                printFields(response.getHeader());
-                println("\"ID\" : " + response.getID());
-                println("\"TTL\" : " + response.getTTL());
-                println("\"GrantedTTL\" : " + response.getGrantedTTL());
-                response.getKeysList().forEach(key -> println("\"Key\" : " + GoText.quote(key)));
-            });
+            print(
+                    response,
+                    json -> json.put("id", response.getID())
+                            .put("ttl", response.getTTL())
+                            .put("granted-ttl", response.getGrantedTTL())
+                            .put("keys", response.getKeysCount() == 0 ? null : response.getKeysList()),
+                    () -> println(simple(response)),
+                    () -> {
+                        printField("ID", response.getID());
+                        printField("TTL", response.getTTL());
+                        printField("GrantedTTL", response.getGrantedTTL());
+                        response.getKeysList().forEach(key -> printField("Key", GoText.quote(key)));
+                    });
         }
 
         private String simple(LeaseTimeToLiveResponse response) {
@@ -130,36 +127,30 @@ final class LeaseCommands extends CommandGroup {
     }
 
     @Command(name = "list", description = "Lists all leases.")
-    static final class ListCommand extends ClientCommand {
+    static final class ListCommand extends LeaseCommand {
         @Override
-        int run() {
+        void run() {
             requireFormat("simple", "json", "protobuf", "fields");
             var response = call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance());
-            if (format().equals("json")) {
-                var leases = response.getLeasesList().stream().map(lease -> new GoJson().put("id", lease.getID()));
-                println(json(response.getHeader()).put("leases", leases.toList()));
-                return 0;
-            }
-            return printFormatted(
+            var leases = response.getLeasesList().stream().map(lease -> new GoJson().put("id", lease.getID()));
+            print(
                     response,
+                    json -> json.put("leases", leases.toList()),
                     () -> {
                         println("found " + response.getLeasesCount() + " leases");
                         response.getLeasesList().forEach(lease -> println(hex(lease.getID())));
                     },
-                    () -> {
-                        printFields(response.getHeader());
-                        response.getLeasesList().forEach(lease -> println("\"ID\" : " + lease.getID()));
-                    });
+                    () -> response.getLeasesList().forEach(lease -> printField("ID", lease.getID())));
         }
     }
 
     @Command(name = "keep-alive", customSynopsis = "ID", description = "Keeps a lease alive until interrupted.")
-    static final class KeepAlive extends ClientCommand {
+    static final class KeepAlive extends LeaseCommand {
         @Option(names = "--once", description = "sends a single keep-alive and exits")
         boolean once;
 
         @Override
-        int run() {
+        void run() throws InterruptedException {
             requireArgs(1, 1, "lease keep-alive command needs lease ID as argument");
             requireFormat("simple", "json", "protobuf", "fields");
             long id = id(args.getFirst());
@@ -168,35 +159,25 @@ final class LeaseCommands extends CommandGroup {
                 while (true) {
                     stream.send(request, once);
                     var response = stream.next(flags().timeout().toNanos());
-                    if (response == null || response.getTTL() <= 0) return onExpired(id);
+                    if (response == null || response.getTTL() <= 0) break;
                     print(response);
                     flush();
-                    if (once) return 0;
+                    if (once) return;
                     Thread.sleep(Math.max(1, response.getTTL() * 1000 / 3));
                 }
-            } catch (InterruptedException e) {
-                return 1;
             }
-        }
-
-        private int onExpired(long id) {
             if (once) throw new CommandException(LOST, "etcdserver: requested lease not found");
             println("lease " + hex(id) + " expired or revoked.");
-            return 0;
         }
 
         private void print(LeaseKeepAliveResponse response) {
-            if (format().equals("json")) {
-                println(json(response.getHeader()).put("ID", response.getID()).put("TTL", response.getTTL()));
-                return;
-            }
-            printFormatted(
+            print(
                     response,
+                    json -> json.put("ID", response.getID()).put("TTL", response.getTTL()),
                     () -> println("lease " + hex(response.getID()) + " keepalived with TTL(" + response.getTTL() + ")"),
                     () -> {
-                        printFields(response.getHeader());
-                        println("\"ID\" : " + response.getID());
-                        println("\"TTL\" : " + response.getTTL());
+                        printField("ID", response.getID());
+                        printField("TTL", response.getTTL());
                     });
         }
     }

@@ -27,15 +27,15 @@ final class LockCommand extends ClientCommand {
     long ttlSeconds = 10;
 
     @Override
-    int run() throws InterruptedException {
+    void run() throws InterruptedException {
         if (args.isEmpty()) throw badArguments("lock takes a lock name argument and an optional command to execute");
         requireFormat("simple", "json", "protobuf", "fields");
         try (var session = new Session(client(), ttlSeconds)) {
-            return lock(session);
+            lock(session);
         }
     }
 
-    private int lock(Session session) throws InterruptedException {
+    private void lock(Session session) throws InterruptedException {
         var request = LockRequest.newBuilder()
                 .setName(bytes(args.getFirst()))
                 .setLease(session.lease())
@@ -43,7 +43,10 @@ final class LockCommand extends ClientCommand {
         var own = session.read(
                 client().call(LockGrpc.getLockMethod(), request, Duration.ZERO).getKey());
         session.markAcquired();
-        if (args.size() > 1) return execute(own.getKvs(0));
+        if (args.size() > 1) {
+            exitStatus = execute(own.getKvs(0));
+            return;
+        }
         withSharedOutput(new GetCommand()).print(own);
         flush();
         session.awaitExpiry();

@@ -1,8 +1,8 @@
 package io.actd.cli.actdctl;
 
+import com.google.protobuf.Message;
 import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.Table;
-import io.actd.node.rpc.RpcClient;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.MemberAddRequest;
@@ -34,8 +34,18 @@ final class MemberCommands extends CommandGroup {
         return "%16s".formatted(Long.toHexString(id));
     }
 
-    private static long id(RpcClient client, String arg) {
-        return MemberNames.read(client).id(arg, "bad member ID arg (", "), expecting ID in Hex");
+    private abstract static class ChangeCommand extends ClientCommand {
+        final long memberId() {
+            requireArgs(1, 1, "member ID is not provided");
+            return MemberNames.read(client()).id(args.getFirst(), "bad member ID arg (", "), expecting ID in Hex");
+        }
+
+        final void printChange(Message response, long id, String change) {
+            printHeaderOnly(
+                    response,
+                    "Member " + hex(id) + " " + change + " cluster "
+                            + hex(header(response).getClusterId()));
+        }
     }
 
     @Command(name = "list", description = "Lists all members.")
@@ -44,27 +54,22 @@ final class MemberCommands extends CommandGroup {
         String consistency = "l";
 
         @Override
-        int run() {
+        void run() {
             var request = MemberListRequest.newBuilder().setLinearizable(!consistency.equals("s"));
             var response = call(ClusterGrpc.getMemberListMethod(), request.build());
-            if (format().equals("table")) {
-                var table = new Table(COLUMNS);
-                response.getMembersList()
-                        .forEach(member -> table.row(cells(member).toArray(String[]::new)));
-                print(table.toString());
-                return 0;
+            switch (format()) {
+                case "table" ->
+                    print(new Table(COLUMNS)
+                            .rows(response.getMembersList(), ListCommand::cells)
+                            .toString());
+                case "json" -> println(GoJson.object(response, flags().hex));
+                default ->
+                    printFormatted(
+                            response,
+                            () -> response.getMembersList()
+                                    .forEach(member -> println(String.join(", ", cells(member)))),
+                            () -> response.getMembersList().forEach(this::fields));
             }
-            if (format().equals("json")) {
-                println(GoJson.object(response, flags().hex));
-                return 0;
-            }
-            return printFormatted(
-                    response,
-                    () -> response.getMembersList().forEach(member -> println(String.join(", ", cells(member)))),
-                    () -> {
-                        printFields(response.getHeader());
-                        response.getMembersList().forEach(this::fields);
-                    });
         }
 
         private static List<String> cells(Member member) {
@@ -78,11 +83,11 @@ final class MemberCommands extends CommandGroup {
         }
 
         private void fields(Member member) {
-            println("\"ID\" : " + idText(member.getID()));
-            println("\"Name\" : " + GoText.quote(member.getName()));
-            member.getPeerURLsList().forEach(url -> println("\"PeerURL\" : " + GoText.quote(url)));
-            member.getClientURLsList().forEach(url -> println("\"ClientURL\" : " + GoText.quote(url)));
-            println("\"IsLearner\" : " + member.getIsLearner());
+            printField("ID", idText(member.getID()));
+            printField("Name", GoText.quote(member.getName()));
+            member.getPeerURLsList().forEach(url -> printField("PeerURL", GoText.quote(url)));
+            member.getClientURLsList().forEach(url -> printField("ClientURL", GoText.quote(url)));
+            printField("IsLearner", member.getIsLearner());
             println("");
         }
     }
@@ -100,7 +105,7 @@ final class MemberCommands extends CommandGroup {
         boolean learner;
 
         @Override
-        int run() {
+        void run() {
             requireArgs(1, 1, args.isEmpty() ? "member name not provided" : "too many arguments");
             if (peerUrls.isEmpty()) throw badArguments("member peer urls not provided");
             requireFormat("simple", "json", "protobuf");
@@ -108,7 +113,7 @@ final class MemberCommands extends CommandGroup {
                     .addAllPeerURLs(List.of(peerUrls.split(",")))
                     .setIsLearner(learner);
             var response = call(ClusterGrpc.getMemberAddMethod(), request.build());
-            return printFormatted(response, () -> simple(response), null);
+            printFormatted(response, () -> simple(response));
         }
 
         private void simple(MemberAddResponse response) {
@@ -131,16 +136,12 @@ final class MemberCommands extends CommandGroup {
     }
 
     @Command(name = "remove", customSynopsis = "NAME|ID", description = "Removes a member permanently.")
-    static final class Remove extends ClientCommand {
+    static final class Remove extends ChangeCommand {
         @Override
-        int run() {
-            requireArgs(1, 1, "member ID is not provided");
-            long id = id(client(), args.getFirst());
+        void run() {
+            long id = memberId();
             var request = MemberRemoveRequest.newBuilder().setID(id).build();
-            var response = call(ClusterGrpc.getMemberRemoveMethod(), request);
-            var header = response.getHeader();
-            return printHeaderOnly(
-                    response, header, "Member " + hex(id) + " removed from cluster " + hex(header.getClusterId()));
+            printChange(call(ClusterGrpc.getMemberRemoveMethod(), request), id, "removed from");
         }
     }
 
@@ -148,34 +149,26 @@ final class MemberCommands extends CommandGroup {
             name = "update",
             customSynopsis = "NAME|ID --peer-urls URL,...",
             description = "Updates the peer URLs of a member.")
-    static final class Update extends ClientCommand {
+    static final class Update extends ChangeCommand {
         @Option(names = "--peer-urls", description = "new peer URLs")
         String peerUrls = "";
 
         @Override
-        int run() {
-            requireArgs(1, 1, "member ID is not provided");
-            if (peerUrls.isEmpty()) throw badArguments("member peer urls not provided");
-            long id = id(client(), args.getFirst());
+        void run() {
+            if (args.size() == 1 && peerUrls.isEmpty()) throw badArguments("member peer urls not provided");
+            long id = memberId();
             var request = MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(List.of(peerUrls.split(",")));
-            var response = call(ClusterGrpc.getMemberUpdateMethod(), request.build());
-            var header = response.getHeader();
-            return printHeaderOnly(
-                    response, header, "Member " + hex(id) + " updated in cluster " + hex(header.getClusterId()));
+            printChange(call(ClusterGrpc.getMemberUpdateMethod(), request.build()), id, "updated in");
         }
     }
 
     @Command(name = "promote", customSynopsis = "NAME|ID", description = "Promotes a learner to a voting member.")
-    static final class Promote extends ClientCommand {
+    static final class Promote extends ChangeCommand {
         @Override
-        int run() {
-            requireArgs(1, 1, "member ID is not provided");
-            long id = id(client(), args.getFirst());
+        void run() {
+            long id = memberId();
             var request = MemberPromoteRequest.newBuilder().setID(id).build();
-            var response = call(ClusterGrpc.getMemberPromoteMethod(), request);
-            var header = response.getHeader();
-            return printHeaderOnly(
-                    response, header, "Member " + hex(id) + " promoted in cluster " + hex(header.getClusterId()));
+            printChange(call(ClusterGrpc.getMemberPromoteMethod(), request), id, "promoted in");
         }
     }
 }

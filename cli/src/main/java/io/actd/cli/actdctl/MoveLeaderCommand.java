@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
         description = "Transfers leadership to another member. The leader must be among the endpoints.")
 final class MoveLeaderCommand extends ClientCommand {
     @Override
-    int run() {
+    void run() {
         requireArgs(1, 1, "move-leader command needs 1 argument");
         requireFormat("simple", "json", "protobuf");
         var settings = flags().settings();
@@ -33,7 +33,8 @@ final class MoveLeaderCommand extends ClientCommand {
                 var response = client.call(MaintenanceGrpc.getMoveLeaderMethod(), request);
                 var text = "Leadership transferred from " + Long.toHexString(id) + " to " + Long.toHexString(target);
                 printNote(() -> "The leader is now " + names.text(target) + ".");
-                return printFormatted(response, () -> println(text), null);
+                printFormatted(response, () -> println(text));
+                return;
             }
         }
         throw badArguments("no leader endpoint given at [" + String.join(" ", flags().endpoints()) + "]" + advice);

@@ -11,7 +11,6 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.QuotaListRequest;
-import io.grpc.Status;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -94,7 +93,7 @@ final class PutCommand extends ClientCommand {
     }
 
     @Override
-    int run() {
+    void run() {
         requireFormat("simple", "json", "protobuf", "fields");
         var request = request(true);
         var headers = new ArrayList<String>();
@@ -107,10 +106,10 @@ final class PutCommand extends ClientCommand {
                         request,
                         client().settings().callTimeout(),
                         headers.toArray(String[]::new));
-        if (!sequential) return print(response);
-        var key =
-                SequentialKeys.name(request, response.getHeader().getRevision()).getKey();
-        return print(response, () -> bytes(key));
+        long revision = response.getHeader().getRevision();
+        if (sequential)
+            print(response, () -> bytes(SequentialKeys.name(request, revision).getKey()));
+        else print(response);
     }
 
     /** Rounds up to seconds. A bare number is in seconds, as for {@code lease grant}. */
@@ -125,26 +124,25 @@ final class PutCommand extends ClientCommand {
         try {
             call(ExtensionGrpc.getQuotaListMethod(), QuotaListRequest.getDefaultInstance());
         } catch (RpcException e) {
-            if (e.code() == Status.Code.UNIMPLEMENTED.value())
+            if (e.code() == RpcException.UNIMPLEMENTED)
                 throw CommandException.error("the server does not support --ttl and --sequential: they need actd");
             // The put itself waits until a new cluster has decided its version.
             if (!e.text().equals(EtcdError.NOT_CAPABLE.text())) throw e;
         }
     }
 
-    int print(PutResponse response) {
-        return print(response, () -> println("OK"));
+    void print(PutResponse response) {
+        print(response, () -> println("OK"));
     }
 
-    private int print(PutResponse response, Runnable firstLine) {
-        return printFormatted(
+    private void print(PutResponse response, Runnable firstLine) {
+        printFormatted(
                 response,
                 () -> {
                     firstLine.run();
                     if (response.hasPrevKv()) printKeyValue(response.getPrevKv(), false);
                 },
                 () -> {
-                    printFields(response.getHeader());
                     if (response.hasPrevKv()) printFields("Prev", response.getPrevKv());
                 });
     }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
         description = "Limits prefixes and the users of roles. Needs actd.",
         subcommands = {QuotaCommands.SetCommand.class, QuotaCommands.ListCommand.class, QuotaCommands.Delete.class})
 final class QuotaCommands extends CommandGroup {
-    private static int set(ClientCommand command, QuotaSetRequest.Builder request, String done) {
+    private static void set(ClientCommand command, QuotaSetRequest.Builder request, String done) {
         command.requireFormat("simple", "json", "protobuf", "fields");
         var response = command.client()
                 .call(
@@ -27,7 +27,7 @@ final class QuotaCommands extends CommandGroup {
         var target = request.hasRoleQuota()
                 ? "role " + GoText.quote(request.getRoleQuota().getRole())
                 : GoText.quote(request.getQuota().getPrefix());
-        return command.printHeaderOnly(response, response.getHeader(), "Quota of " + target + " " + done);
+        command.printHeaderOnly(response, "Quota of " + target + " " + done);
     }
 
     private static void requireTarget(ClientCommand command, String role, String verb) {
@@ -82,7 +82,7 @@ final class QuotaCommands extends CommandGroup {
         long maxLeases;
 
         @Override
-        int run() {
+        void run() {
             requireTarget(this, role, "set");
             var ofPrefix = Quota.newBuilder()
                     .setMaxKeys(maxKeys)
@@ -103,7 +103,7 @@ final class QuotaCommands extends CommandGroup {
             var request = QuotaSetRequest.newBuilder();
             if (role.isEmpty()) request.setQuota(ofPrefix.setPrefix(bytes(args.getFirst())));
             else request.setRoleQuota(ofRole.setRole(role));
-            return set(this, request, "set");
+            set(this, request, "set");
         }
 
         private static long size(String option, String text) {
@@ -118,11 +118,11 @@ final class QuotaCommands extends CommandGroup {
         private static final String ROLE_ROW = "%10s %10s %13s %8s %8s  %s";
 
         @Override
-        int run() {
+        void run() {
             requireArgs(0, 0, "quota list takes no arguments");
             requireFormat("simple", "json", "protobuf");
             var response = list(this);
-            return printFormatted(response, () -> printTable(response), null);
+            printFormatted(response, () -> printTable(response));
         }
 
         private void printTable(QuotaListResponse response) {
@@ -172,20 +172,21 @@ final class QuotaCommands extends CommandGroup {
         String role = "";
 
         @Override
-        int run() {
+        void run() {
             requireTarget(this, role, "delete");
             var request = QuotaSetRequest.newBuilder();
             if (!role.isEmpty()) {
                 if (list(this).getRoleQuotasList().stream()
                         .noneMatch(quota -> quota.getRole().equals(role)))
-                    throw new CommandException(CommandException.ERROR, "no quota found for role " + GoText.quote(role));
-                return set(this, request.setRoleQuota(RoleQuota.newBuilder().setRole(role)), "deleted");
+                    throw CommandException.error("no quota found for role " + GoText.quote(role));
+                set(this, request.setRoleQuota(RoleQuota.newBuilder().setRole(role)), "deleted");
+                return;
             }
             var prefix = bytes(args.getFirst());
             if (list(this).getQuotasList().stream()
                     .noneMatch(usage -> usage.getQuota().getPrefix().equals(prefix)))
-                throw new CommandException(CommandException.ERROR, "no quota found for prefix " + GoText.quote(prefix));
-            return set(this, request.setQuota(Quota.newBuilder().setPrefix(prefix)), "deleted");
+                throw CommandException.error("no quota found for prefix " + GoText.quote(prefix));
+            set(this, request.setQuota(Quota.newBuilder().setPrefix(prefix)), "deleted");
         }
     }
 }

@@ -27,10 +27,8 @@ final class RequestIdOption {
         RpcClient client = command.client();
         client.addHeader(RequestId.HEADER, id);
         var status = client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
-        if (!status.getStorageVersion().endsWith(RequestId.SUPPORTED_SUFFIX)) {
-            throw new CommandException(
-                    CommandException.ERROR,
+        if (!status.getStorageVersion().endsWith(RequestId.SUPPORTED_SUFFIX))
+            throw CommandException.error(
                     "--request-id needs a cluster in which all members run a version of actd that supports it");
-        }
     }
 }

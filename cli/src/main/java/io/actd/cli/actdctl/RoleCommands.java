@@ -45,64 +45,70 @@ final class RoleCommands extends CommandGroup {
             if (permission.getPermType() != type && permission.getPermType() != Permission.Type.READWRITE) continue;
             var key = permission.getKey();
             var end = permission.getRangeEnd();
-            boolean prefix = !key.isEmpty() && end.equals(ClientCommand.prefixEnd(key));
-            command.println("\t" + (end.isEmpty() ? key.toStringUtf8() : range(key, end))
+            boolean prefix = !key.isEmpty()
+                    && end.equals(ClientCommand.Range.ofPrefix(key).end());
+            command.println("\t" + (end.isEmpty() ? key.toStringUtf8() : rangeText(key, end))
                     + (prefix ? " (prefix " + key.toStringUtf8() + ")" : ""));
         }
     }
 
-    private static String range(ByteString key, ByteString end) {
+    private static String rangeText(ByteString key, ByteString end) {
         return "[" + key.toStringUtf8() + ", " + (end.equals(OPEN_END) ? "<open ended>" : end.toStringUtf8() + ")");
     }
 
-    private static ClientCommand.Range permissionRange(List<String> keys, boolean prefix, boolean fromKey) {
-        if (keys.size() > 1 && (prefix || fromKey)) {
-            throw ClientCommand.badArguments(
-                    "unexpected endkey argument with " + (prefix ? "--prefix" : "--from-key") + " flag");
+    private abstract static class PermissionCommand extends ClientCommand {
+        @Option(names = "--prefix", description = "selects all keys with this prefix")
+        boolean prefix;
+
+        @Option(names = "--from-key", description = "selects all keys greater than or equal to this key")
+        boolean fromKey;
+
+        final Range range(List<String> keys) {
+            if (keys.size() > 1 && (prefix || fromKey))
+                throw badArguments("unexpected endkey argument with " + (prefix ? "--prefix" : "--from-key") + " flag");
+            if (prefix && fromKey) throw badArguments("--from-key and --prefix flags are mutually exclusive");
+            return Range.of(keys, prefix, fromKey);
         }
-        if (prefix && fromKey) throw ClientCommand.badArguments("--from-key and --prefix flags are mutually exclusive");
-        return ClientCommand.Range.of(keys, prefix, fromKey);
     }
 
     @Command(name = "add", customSynopsis = "NAME", description = "Adds a role.")
     static final class Add extends ClientCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(1, 1, "role add command requires role name as its argument");
             var request =
                     AuthRoleAddRequest.newBuilder().setName(args.getFirst()).build();
             var response = call(AuthGrpc.getRoleAddMethod(), request);
-            return printHeaderOnly(response, response.getHeader(), "Role " + args.getFirst() + " created");
+            printHeaderOnly(response, "Role " + args.getFirst() + " created");
         }
     }
 
     @Command(name = "delete", customSynopsis = "NAME", description = "Deletes a role.")
     static final class Delete extends ClientCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(1, 1, "role delete command requires role name as its argument");
             var request =
                     AuthRoleDeleteRequest.newBuilder().setRole(args.getFirst()).build();
             var response = call(AuthGrpc.getRoleDeleteMethod(), request);
-            return printHeaderOnly(response, response.getHeader(), "Role " + args.getFirst() + " deleted");
+            printHeaderOnly(response, "Role " + args.getFirst() + " deleted");
         }
     }
 
     @Command(name = "get", customSynopsis = "NAME", description = "Prints the permissions of a role.")
     static final class Get extends ClientCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(1, 1, "role get command requires role name as its argument");
             requireFormat("simple", "json", "protobuf", "fields");
             var request =
                     AuthRoleGetRequest.newBuilder().setRole(args.getFirst()).build();
             var response = call(AuthGrpc.getRoleGetMethod(), request);
-            return printFormatted(response, () -> printRole(this, args.getFirst(), response), () -> {
-                printFields(response.getHeader());
+            printFormatted(response, () -> printRole(this, args.getFirst(), response), () -> {
                 for (var permission : response.getPermList()) {
                     println("\"PermType\" :  " + permission.getPermType());
-                    println("\"Key\" : " + GoText.quote(permission.getKey()));
-                    println("\"RangeEnd\" : " + GoText.quote(permission.getRangeEnd()));
+                    printField("Key", GoText.quote(permission.getKey()));
+                    printField("RangeEnd", GoText.quote(permission.getRangeEnd()));
                 }
             });
         }
@@ -111,15 +117,16 @@ final class RoleCommands extends CommandGroup {
     @Command(name = "list", description = "Lists all roles.")
     static final class ListCommand extends ClientCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(0, 0, "role list command requires no arguments");
             requireFormat("simple", "json", "protobuf", "fields");
             var response = call(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
-            return printFormatted(response, () -> response.getRolesList().forEach(this::println), () -> {
-                printFields(response.getHeader());
-                println("\"Roles\" : "
-                        + response.getRolesList().stream().map(GoText::quote).collect(Collectors.joining(" ")));
-            });
+            printFormatted(
+                    response,
+                    () -> response.getRolesList().forEach(this::println),
+                    () -> printField(
+                            "Roles",
+                            response.getRolesList().stream().map(GoText::quote).collect(Collectors.joining(" "))));
         }
     }
 
@@ -128,23 +135,17 @@ final class RoleCommands extends CommandGroup {
             customSynopsis = "ROLE read|write|readwrite KEY [END]",
             description = "Grants a permission to a role.",
             footer = {"", "Example:", "  actdctl role grant-permission reader read config/ --prefix"})
-    static final class GrantPermission extends ClientCommand {
+    static final class GrantPermission extends PermissionCommand {
         private static final Map<String, Permission.Type> TYPES = Map.of(
                 "read", Permission.Type.READ, "write", Permission.Type.WRITE, "readwrite", Permission.Type.READWRITE);
 
-        @Option(names = "--prefix", description = "selects all keys with this prefix")
-        boolean prefix;
-
-        @Option(names = "--from-key", description = "selects all keys greater than or equal to this key")
-        boolean fromKey;
-
         @Override
-        int run() {
+        void run() {
             requireArgs(
                     3, 4, "role grant command requires role name, permission type, and key [endkey] as its argument");
             var type = TYPES.get(args.get(1).toLowerCase(Locale.ROOT));
             if (type == null) throw badArguments("invalid permission type: " + args.get(1));
-            var range = permissionRange(args.subList(2, args.size()), prefix, fromKey);
+            var range = range(args.subList(2, args.size()));
             var permission = Permission.newBuilder()
                     .setPermType(type)
                     .setKey(range.key())
@@ -153,7 +154,7 @@ final class RoleCommands extends CommandGroup {
                     .setName(args.getFirst())
                     .setPerm(permission);
             var response = call(AuthGrpc.getRoleGrantPermissionMethod(), request.build());
-            return printHeaderOnly(response, response.getHeader(), "Role " + args.getFirst() + " updated");
+            printHeaderOnly(response, "Role " + args.getFirst() + " updated");
         }
     }
 
@@ -161,18 +162,12 @@ final class RoleCommands extends CommandGroup {
             name = "revoke-permission",
             customSynopsis = "ROLE KEY [END]",
             description = "Revokes a permission from a role.")
-    static final class RevokePermission extends ClientCommand {
-        @Option(names = "--prefix", description = "selects all keys with this prefix")
-        boolean prefix;
-
-        @Option(names = "--from-key", description = "selects all keys greater than or equal to this key")
-        boolean fromKey;
-
+    static final class RevokePermission extends PermissionCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(2, 3, "role revoke-permission command requires role name and key [endkey] as its argument");
             var role = args.getFirst();
-            var range = permissionRange(args.subList(1, args.size()), prefix, fromKey);
+            var range = range(args.subList(1, args.size()));
             var request = AuthRoleRevokePermissionRequest.newBuilder()
                     .setRole(role)
                     .setKey(range.key())
@@ -180,9 +175,8 @@ final class RoleCommands extends CommandGroup {
             var response = call(AuthGrpc.getRoleRevokePermissionMethod(), request.build());
             var what = range.end().isEmpty()
                     ? "key " + range.key().toStringUtf8()
-                    : "range " + range(range.key(), range.end());
-            return printHeaderOnly(
-                    response, response.getHeader(), "Permission of " + what + " is revoked from role " + role);
+                    : "range " + rangeText(range.key(), range.end());
+            printHeaderOnly(response, "Permission of " + what + " is revoked from role " + role);
         }
     }
 }

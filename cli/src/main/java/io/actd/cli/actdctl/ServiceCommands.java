@@ -67,7 +67,7 @@ final class ServiceCommands extends CommandGroup {
         String ttl;
 
         @Override
-        int run() {
+        void run() {
             requireArgs(2, 2, "service register takes two arguments: a name and HOST:PORT");
             requireFormat("simple");
             var address = args.get(1);
@@ -85,7 +85,6 @@ final class ServiceCommands extends CommandGroup {
             println("Registered " + id + (lease == 0 ? "" : " with lease " + LeaseCommands.hex(lease)));
             flush();
             if (definition != null) reportCheck(keys, id);
-            return 0;
         }
 
         private String id(String name, String address) {
@@ -122,7 +121,7 @@ final class ServiceCommands extends CommandGroup {
     @Command(name = "list", customSynopsis = "[NAME]", description = "Lists instances with the state of their checks.")
     static final class ListCommand extends ServiceCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(0, 1, "service list takes at most one argument: a name");
             requireFormat("simple", "table", "json");
             var instances = keys().instances(args.isEmpty() ? "" : args.getFirst());
@@ -130,7 +129,6 @@ final class ServiceCommands extends CommandGroup {
             else printTable(instances);
             flush();
             if (instances.stream().anyMatch(ServiceKeys.Instance::isPending)) printError(PENDING_WARNING);
-            return 0;
         }
 
         private void printJson(List<ServiceKeys.Instance> instances) {
@@ -168,13 +166,12 @@ final class ServiceCommands extends CommandGroup {
     @Command(name = "deregister", customSynopsis = "NAME HOST:PORT", description = "Removes an instance and its check.")
     static final class Deregister extends ServiceCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(2, 2, "service deregister takes two arguments: a name and HOST:PORT");
             requireFormat("simple");
             var key = new InstanceKey(args.getFirst(), args.get(1));
             if (!keys().remove(key)) throw CommandException.error("instance " + key.path() + " is not registered");
             println("Deregistered " + key.path());
-            return 0;
         }
     }
 

@@ -162,7 +162,7 @@ record ServiceKeys(ClientCommand command, String prefix) {
     private Map<String, KeyValue> read(String keyPrefix, String id, boolean asPrefix) {
         var key = bytes(keyPrefix + id);
         var request = RangeRequest.newBuilder().setKey(key);
-        if (asPrefix) request.setRangeEnd(ClientCommand.prefixEnd(key));
+        if (asPrefix) request.setRangeEnd(ClientCommand.Range.ofPrefix(key).end());
         var found = new TreeMap<String, KeyValue>();
         for (var keyValue :
                 command.call(KVGrpc.getRangeMethod(), request.build()).getKvsList())

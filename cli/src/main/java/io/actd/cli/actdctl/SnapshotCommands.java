@@ -37,7 +37,7 @@ final class SnapshotCommands extends CommandGroup {
         private static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
 
         @Override
-        int run() {
+        void run() {
             requireArgs(1, 1, "snapshot save expects one argument <filename>");
             if (flags().urls().size() != 1) {
                 throw new CommandException(
@@ -54,7 +54,7 @@ final class SnapshotCommands extends CommandGroup {
                 }
                 println("Snapshot saved at " + args.getFirst());
                 if (!version.isEmpty()) println("Server version " + version);
-                return 0;
+
             } catch (IOException e) {
                 throw new CommandException(NOT_SAVED, CommandRunner.reason(e));
             } catch (RpcException e) {

@@ -54,7 +54,7 @@ final class TopCommand extends ClientCommand {
     private boolean started;
 
     @Override
-    int run() throws InterruptedException {
+    void run() throws InterruptedException {
         requireArgs(0, 1, "top takes at most one argument: a prefix");
         requireFormat("simple", "json");
         if (clients) requireArgs(0, 0, "top --clients takes no prefix");
@@ -63,20 +63,19 @@ final class TopCommand extends ClientCommand {
         boolean interactive = Boolean.getBoolean("actd.screen") && !once && format().equals("simple");
         try (var opened = interactive ? Screen.open(flags().out) : null) {
             screen = opened;
-            if (clients) return reportClients(settings);
-            report(settings);
+            if (clients) reportClients(settings);
+            else report(settings);
         } catch (RpcException | RpcClient.AuthenticationException | InterruptedException e) {
             if (!hasQuit()) throw e;
         }
-        return 0;
     }
 
     private boolean hasQuit() {
         return screen != null && screen.hasQuit();
     }
 
-    /** Returns the exit status, which with {@code --once} tells whether all members have responded. */
-    private int reportClients(RpcClient.Settings settings) throws InterruptedException {
+    /** With {@code --once}, the exit status tells whether all members have responded. */
+    private void reportClients(RpcClient.Settings settings) throws InterruptedException {
         long everyNanos = GoText.duration("interval", interval).toNanos();
         var pollers = pollers(settings);
         try {
@@ -92,10 +91,10 @@ final class TopCommand extends ClientCommand {
                 if (!started && failed == reports.size())
                     throw CommandException.error(reports.getFirst().error());
                 show(format().equals("json") ? ActivityFormat.json(reports) : ActivityFormat.tables(reports, rows));
-                if (once) return failed == 0 ? 0 : CommandException.ERROR;
+                if (once && failed > 0) exitStatus = CommandException.ERROR;
+                if (once) return;
                 TimeUnit.NANOSECONDS.sleep(nextNanos - System.nanoTime());
             }
-            return 0;
         } finally {
             pollers.forEach(ActivityPoller::close);
         }

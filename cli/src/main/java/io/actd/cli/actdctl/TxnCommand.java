@@ -51,7 +51,7 @@ final class TxnCommand extends ClientCommand {
     RequestIdOption requestId = new RequestIdOption();
 
     @Override
-    int run() {
+    void run() {
         requireArgs(0, 0, "txn command does not accept argument");
         requireFormat("simple", "json", "protobuf", "fields");
         var request = TxnRequest.newBuilder();
@@ -62,7 +62,7 @@ final class TxnCommand extends ClientCommand {
         for (var line : readSection("failure requests (get, put, del):", input)) request.addFailure(operation(line));
         requestId.applyTo(this);
         var response = call(KVGrpc.getTxnMethod(), request.build());
-        return printFormatted(
+        printFormatted(
                 response,
                 () -> {
                     println(response.getSucceeded() ? "SUCCESS" : "FAILURE");
@@ -72,8 +72,7 @@ final class TxnCommand extends ClientCommand {
                     }
                 },
                 () -> {
-                    printFields(response.getHeader());
-                    println("\"Succeeded\" : " + response.getSucceeded());
+                    printField("Succeeded", response.getSucceeded());
                     response.getResponsesList().forEach(this::print);
                 });
     }
@@ -161,7 +160,7 @@ final class TxnCommand extends ClientCommand {
             case RESPONSE_RANGE -> withSharedOutput(new GetCommand()).print(result.getResponseRange());
             case RESPONSE_PUT -> withSharedOutput(new PutCommand()).print(result.getResponsePut());
             case RESPONSE_DELETE_RANGE -> withSharedOutput(new DelCommand()).print(result.getResponseDeleteRange());
-            case RESPONSE_TXN, RESPONSE_NOT_SET -> println("\"Unknown\" : " + result);
+            case RESPONSE_TXN, RESPONSE_NOT_SET -> printField("Unknown", result);
         }
     }
 }

@@ -87,7 +87,7 @@ final class UndoCommand extends ClientCommand {
     }
 
     @Override
-    int run() {
+    void run() {
         requireArgs(1, Integer.MAX_VALUE, "undo needs an argument: a prefix");
         if (to == null) throw badArguments("undo needs --to: the revision or time to restore");
         requireFormat("simple", "json");
@@ -97,13 +97,12 @@ final class UndoCommand extends ClientCommand {
         var point = PointInTime.parse("--to", to);
         try (var history = backup.open(this)) {
             if (history instanceof ClusterHistory cluster && ranges.size() == 1 && !filter.isSet())
-                return undoOnServer(ranges.getFirst(), cluster.revision(point, false));
-            if (history instanceof BackupHistory saved) checkCluster(saved, ranges);
-            return undoWithTransactions(history, point, ranges);
+                execute(planOnServer(ranges.getFirst(), cluster.revision(point, false)));
+            else undoWithTransactions(history, point, ranges);
         }
     }
 
-    private int undoOnServer(Range range, long revision) {
+    private Plan planOnServer(Range range, long revision) {
         var request = UndoRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.end())
@@ -116,14 +115,14 @@ final class UndoCommand extends ClientCommand {
         }
         request.setUnchangedSince(preview.getHeader().getRevision());
         var steps = preview.getStepsList();
-        if (steps.isEmpty()) return execute(new Plan(preview, revision, "", 1, 0, index -> undo(request)));
+        if (steps.isEmpty()) return new Plan(preview, revision, "", 1, 0, index -> undo(request));
         long skippedInSteps =
                 steps.stream().mapToLong(UndoResponse.Step::getSkipped).sum();
-        return execute(new Plan(preview, revision, "", steps.size(), preview.getSkipped() - skippedInSteps, index -> {
+        return new Plan(preview, revision, "", steps.size(), preview.getSkipped() - skippedInSteps, index -> {
             var step = steps.get(index);
             var part = request.clone().setKey(step.getKey());
             return undo(step.getNextKey().isEmpty() ? part : part.setRangeEnd(step.getNextKey()));
-        }));
+        });
     }
 
     private UndoResponse undo(UndoRequest.Builder request) {
@@ -141,7 +140,8 @@ final class UndoCommand extends ClientCommand {
                 + Long.toHexString(clusterId) + ": check --endpoints, or add --force to copy its keys to this cluster");
     }
 
-    private int undoWithTransactions(History history, PointInTime point, List<Range> ranges) {
+    private void undoWithTransactions(History history, PointInTime point, List<Range> ranges) {
+        if (history instanceof BackupHistory saved) checkCluster(saved, ranges);
         // A restored cluster reuses revisions, so a revision alone may be ambiguous in a backup.
         var series = history instanceof BackupHistory saved
                 ? " --series " + saved.find(point).series().name()
@@ -150,7 +150,7 @@ final class UndoCommand extends ClientCommand {
         try (var undo = new TxnUndo(this, flags().timeoutOr(DEFAULT_TIMEOUT))) {
             var preview = undo.plan(old, ranges, filter, limit);
             var changes = undo.changes();
-            return execute(new Plan(
+            execute(new Plan(
                     preview,
                     old.revision(),
                     series,
@@ -160,7 +160,7 @@ final class UndoCommand extends ClientCommand {
         }
     }
 
-    private int execute(Plan plan) {
+    private void execute(Plan plan) {
         if (!format().equals("json")) printPreview(plan.preview, plan.revision);
         if (plan.steps > 1) {
             flush();
@@ -168,15 +168,17 @@ final class UndoCommand extends ClientCommand {
                     + " steps, and clients see the states between them.\nIf it is interrupted, "
                     + plan.howToContinue());
         }
-        if (dryRun || changes(plan.preview) == 0) return printFormatted(plan.preview, () -> {}, null);
+        if (dryRun || changes(plan.preview) == 0) {
+            printFormatted(plan.preview, () -> {});
+            return;
+        }
         if (!yes) confirm();
         var result = apply(plan);
-        return printFormatted(
+        printFormatted(
                 result,
                 () -> println("Undone at revision " + result.getHeader().getRevision() + ": " + result.getCreated()
                         + " created, " + result.getUpdated() + " updated, " + result.getDeleted() + " deleted"
-                        + (result.getSkipped() == 0 ? "" : ", " + result.getSkipped() + " skipped")),
-                null);
+                        + (result.getSkipped() == 0 ? "" : ", " + result.getSkipped() + " skipped")));
     }
 
     private static UndoResponse apply(Plan plan) {

@@ -35,7 +35,7 @@ final class UsageCommand extends ClientCommand {
     long hotKeys;
 
     @Override
-    int run() {
+    void run() {
         requireArgs(0, 1, "usage takes at most one argument: a prefix");
         requireFormat("simple", "json", "protobuf");
         if (limit < 1 || hotKeys < 0)
@@ -47,7 +47,7 @@ final class UsageCommand extends ClientCommand {
                 .setLimit(limit)
                 .setHotKeys(hotKeys);
         var response = client().call(ExtensionGrpc.getUsageMethod(), request.build(), flags().scanTimeout());
-        return printFormatted(response, () -> printReport(response), null);
+        printFormatted(response, () -> printReport(response));
     }
 
     private UsageRequest.Order order() {

@@ -65,7 +65,7 @@ final class UserCommands extends CommandGroup {
         boolean noPassword;
 
         @Override
-        int run() {
+        void run() {
             requireArgs(1, 1, "user add command requires user name as its argument");
             requireFormat("simple", "json", "protobuf", "fields");
             var name = args.getFirst();
@@ -83,19 +83,19 @@ final class UserCommands extends CommandGroup {
                 request.setName(name).setPassword(readPassword(name));
             }
             var response = call(AuthGrpc.getUserAddMethod(), request.build());
-            return printHeaderOnly(response, response.getHeader(), "User " + request.getName() + " created");
+            printHeaderOnly(response, "User " + request.getName() + " created");
         }
     }
 
     @Command(name = "delete", customSynopsis = "NAME", description = "Deletes a user.")
     static final class Delete extends ClientCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(1, 1, "user delete command requires user name as its argument");
             var request =
                     AuthUserDeleteRequest.newBuilder().setName(args.getFirst()).build();
             var response = call(AuthGrpc.getUserDeleteMethod(), request);
-            return printHeaderOnly(response, response.getHeader(), "User " + args.getFirst() + " deleted");
+            printHeaderOnly(response, "User " + args.getFirst() + " deleted");
         }
     }
 
@@ -105,7 +105,7 @@ final class UserCommands extends CommandGroup {
         boolean detail;
 
         @Override
-        int run() {
+        void run() {
             requireArgs(1, 1, "user get command requires user name as its argument");
             requireFormat("simple", "json", "protobuf");
             var name = args.getFirst();
@@ -113,7 +113,8 @@ final class UserCommands extends CommandGroup {
                     AuthGrpc.getUserGetMethod(),
                     AuthUserGetRequest.newBuilder().setName(name).build());
             if (!detail) {
-                return printFormatted(response, () -> println("User: " + name + "\nRoles:" + spaced(response)), null);
+                printFormatted(response, () -> println("User: " + name + "\nRoles:" + spaced(response)));
+                return;
             }
             println("User: " + name);
             for (var role : response.getRolesList()) {
@@ -121,9 +122,8 @@ final class UserCommands extends CommandGroup {
                 var found = call(
                         AuthGrpc.getRoleGetMethod(),
                         AuthRoleGetRequest.newBuilder().setRole(role).build());
-                printFormatted(found, () -> RoleCommands.printRole(this, role, found), null);
+                printFormatted(found, () -> RoleCommands.printRole(this, role, found));
             }
-            return 0;
         }
 
         private static String spaced(AuthUserGetResponse response) {
@@ -134,54 +134,52 @@ final class UserCommands extends CommandGroup {
     @Command(name = "list", description = "Lists all users.")
     static final class ListCommand extends ClientCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(0, 0, "user list command requires no arguments");
             requireFormat("simple", "json", "protobuf");
             var response = call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
-            return printFormatted(response, () -> response.getUsersList().forEach(this::println), null);
+            printFormatted(response, () -> response.getUsersList().forEach(this::println));
         }
     }
 
     @Command(name = "passwd", customSynopsis = "NAME", description = "Changes the password of a user.")
     static final class Passwd extends PasswordCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(1, 1, "user passwd command requires user name as its argument");
             var name = args.getFirst();
             var request =
                     AuthUserChangePasswordRequest.newBuilder().setName(name).setPassword(readPassword(name));
             var response = call(AuthGrpc.getUserChangePasswordMethod(), request.build());
-            return printHeaderOnly(response, response.getHeader(), "Password updated");
+            printHeaderOnly(response, "Password updated");
         }
     }
 
     @Command(name = "grant-role", customSynopsis = "USER ROLE", description = "Grants a role to a user.")
     static final class GrantRole extends ClientCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(2, 2, "user grant command requires user name and role name as its argument");
             var request = AuthUserGrantRoleRequest.newBuilder()
                     .setUser(args.get(0))
                     .setRole(args.get(1))
                     .build();
             var response = call(AuthGrpc.getUserGrantRoleMethod(), request);
-            return printHeaderOnly(
-                    response, response.getHeader(), "Role " + args.get(1) + " is granted to user " + args.get(0));
+            printHeaderOnly(response, "Role " + args.get(1) + " is granted to user " + args.get(0));
         }
     }
 
     @Command(name = "revoke-role", customSynopsis = "USER ROLE", description = "Revokes a role from a user.")
     static final class RevokeRole extends ClientCommand {
         @Override
-        int run() {
+        void run() {
             requireArgs(2, 2, "user revoke-role requires user name and role name as its argument");
             var request = AuthUserRevokeRoleRequest.newBuilder()
                     .setName(args.get(0))
                     .setRole(args.get(1))
                     .build();
             var response = call(AuthGrpc.getUserRevokeRoleMethod(), request);
-            return printHeaderOnly(
-                    response, response.getHeader(), "Role " + args.get(1) + " is revoked from user " + args.get(0));
+            printHeaderOnly(response, "Role " + args.get(1) + " is revoked from user " + args.get(0));
         }
     }
 }

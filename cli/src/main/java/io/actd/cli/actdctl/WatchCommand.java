@@ -6,17 +6,16 @@ import io.actd.node.rpc.RpcClient;
 import io.actd.node.rpc.RpcException;
 import io.actd.node.rpc.RpcStream;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
-import io.actd.statemachine.kv.Range;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,9 +62,13 @@ final class WatchCommand extends ClientCommand {
     private final Set<RpcStream<WatchRequest, WatchResponse>> open = ConcurrentHashMap.newKeySet();
 
     @Override
-    int run() throws InterruptedException {
+    void run() throws InterruptedException {
         requireFormat("simple", "json", "fields");
-        if (!interactive) return watch(this);
+        if (interactive) readCommands();
+        else watch(this);
+    }
+
+    private void readCommands() {
         try (var lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             for (var line = lines.readLine(); line != null; line = lines.readLine())
                 runInteractive(GoText.splitArgs(line));
@@ -123,9 +126,14 @@ final class WatchCommand extends ClientCommand {
         return Range.of(keys, options.prefix, false);
     }
 
-    private int watch(WatchCommand options) throws InterruptedException {
+    private void watch(WatchCommand options) throws InterruptedException {
         var range = range(options);
-        var create = range.watch().setPrevKv(options.prevKv).setProgressNotify(options.progressNotify);
+        var create = WatchCreateRequest.newBuilder()
+                .setKey(range.key())
+                .setRangeEnd(range.end())
+                .setFragment(true)
+                .setPrevKv(options.prevKv)
+                .setProgressNotify(options.progressNotify);
         var position = new WatchPosition(options.revision);
         boolean started = false;
         while (true) {
@@ -135,7 +143,7 @@ final class WatchCommand extends ClientCommand {
                 stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
                 open.add(stream);
                 for (var next = stream.next(Long.MAX_VALUE); next != null; next = stream.next(Long.MAX_VALUE)) {
-                    if (next.getCanceled()) return onCanceled(next);
+                    if (next.getCanceled()) throw canceled(next);
                     started = true;
                     var unseen = position.advance(next);
                     if (unseen != null) printEvents(unseen);
@@ -147,10 +155,10 @@ final class WatchCommand extends ClientCommand {
         }
     }
 
-    private int onCanceled(WatchResponse last) {
+    private static CommandException canceled(WatchResponse last) {
         var reason = last.getCompactRevision() > 0 ? EtcdError.COMPACTED.text() : last.getCancelReason();
         printError("watch was canceled (" + reason + ")");
-        throw new CommandException(CANCELED, "watch is canceled by the server");
+        return new CommandException(CANCELED, "watch is canceled by the server");
     }
 
     private synchronized void printEvents(WatchResponse response) {
@@ -164,7 +172,7 @@ final class WatchCommand extends ClientCommand {
             case "fields" -> {
                 printFields(response.getHeader());
                 for (var event : response.getEventsList()) {
-                    println("\"Type\" : " + event.getType());
+                    printField("Type", event.getType());
                     if (event.hasPrevKv()) printFields("Prev", event.getPrevKv());
                     printFields("", event.getKv());
                 }
@@ -193,7 +201,7 @@ final class WatchCommand extends ClientCommand {
 
     private void execute(Event event, WatchResponse response) {
         try {
-            var process = new ProcessBuilder(new ArrayList<>(flags().command)).inheritIO();
+            var process = new ProcessBuilder(flags().command).inheritIO();
             var environment = process.environment();
             environment.put(
                     "ETCD_WATCH_REVISION", Long.toString(response.getHeader().getRevision()));

@@ -7,6 +7,7 @@ import io.actd.cli.common.CompletionCommand;
 import io.actd.cli.common.HelpCommand;
 import io.actd.cli.common.ManCommand;
 import io.actd.cli.common.VersionCommand;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -64,6 +65,6 @@ public final class Actdutl extends CommandGroup {
 
     /** Runs one command and exits with etcdutl's exit status (spec ctl.md §1.2). */
     public static void main(String[] args) {
-        System.exit(CommandRunner.run(new Actdutl(), args));
+        System.exit(CommandRunner.run(new CommandLine(new Actdutl()), args));
     }
 }

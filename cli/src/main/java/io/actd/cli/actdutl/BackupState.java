@@ -48,7 +48,6 @@ public final class BackupState implements Closeable {
         }
     }
 
-    /** Returns the revision of the state. */
     public long revision() {
         return replayer.state().appliedRevision();
     }

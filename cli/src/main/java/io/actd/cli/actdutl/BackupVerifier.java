@@ -75,7 +75,7 @@ final class BackupVerifier {
         long logStart = firstIndex.get() == Long.MAX_VALUE ? 0 : firstIndex.get();
         for (var snapshot : series.snapshots()) {
             attempt(snapshot.path().toString(), () -> {
-                long revision = SnapshotVerifier.revision(series.fetch(snapshot));
+                long revision = StoreFile.verify(series.fetch(snapshot));
                 if (revision != snapshot.revision()) throw new IOException("unexpected snapshot revision " + revision);
                 if (series.hasChangesSince(snapshot)) replay(series, snapshot, logStart, serverHashes);
             });

@@ -3,6 +3,8 @@ package io.actd.cli.actdutl;
 import io.actd.cli.common.CommandException;
 import io.actd.extensions.BadValueException;
 import io.actd.extensions.Url;
+import io.actd.node.config.InitialCluster;
+import io.actd.node.flag.ConfigException;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.EmptyBackend;
 import io.actd.persistence.identity.MarkerFile;
@@ -13,8 +15,6 @@ import io.actd.raft.Entry;
 import io.actd.raft.Payload;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.cluster.ConfChanges;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -28,41 +28,21 @@ record InitialMembers(long self, long clusterId, List<Member> members) {
     static final long TERM = 1;
 
     static InitialMembers of(String name, String initialCluster, String token, String advertised) {
-        var urls = new TreeMap<String, List<String>>();
-        List<String> advertisedUrls;
         try {
-            Url.parseMap(initialCluster).forEach((member, peerUrls) -> urls.put(member, texts(peerUrls)));
-            advertisedUrls = texts(Url.parseList(advertised));
-        } catch (BadValueException e) {
+            var cluster = new InitialCluster(Url.parseMap(initialCluster));
+            var advertisedUrls = texts(Url.parseList(advertised));
+            var own = texts(cluster.checkedUrlsOf(name));
+            if (!advertisedUrls.equals(own)) {
+                throw CommandException.error("--initial-cluster has " + name + "=" + String.join("," + name + "=", own)
+                        + " but missing from --initial-advertise-peer-urls=" + String.join(",", advertisedUrls));
+            }
+            var members = cluster.members(token);
+            long clusterId =
+                    MemberIds.cluster(members.stream().map(Member::getID).toList());
+            return new InitialMembers(MemberIds.initial(own, token), clusterId, members);
+        } catch (BadValueException | ConfigException e) {
             throw CommandException.error(String.valueOf(e.getMessage()));
         }
-        var own = urls.get(name);
-        if (own == null) {
-            throw CommandException.error(
-                    "couldn't find local name \"" + name + "\" in the initial cluster configuration");
-        }
-        var seen = new HashSet<String>();
-        for (var each : urls.values()) {
-            for (var url : each) {
-                if (!seen.add(url))
-                    throw CommandException.error("initial cluster " + initialCluster + " has duplicate url");
-            }
-        }
-        if (!advertisedUrls.equals(own)) {
-            throw CommandException.error("--initial-cluster has " + name + "=" + String.join("," + name + "=", own)
-                    + " but missing from --initial-advertise-peer-urls=" + String.join(",", advertisedUrls));
-        }
-        var members = new ArrayList<Member>();
-        urls.forEach((memberName, peerUrls) -> members.add(Member.newBuilder()
-                .setID(MemberIds.initial(peerUrls, token))
-                .setName(memberName)
-                .addAllPeerURLs(peerUrls)
-                .build()));
-        members.sort((a, b) -> Long.compareUnsigned(a.getID(), b.getID()));
-        return new InitialMembers(
-                MemberIds.initial(own, token),
-                MemberIds.cluster(members.stream().map(Member::getID).toList()),
-                members);
     }
 
     private static List<String> texts(List<Url> urls) {

@@ -139,8 +139,8 @@ public final class OfflineBackupCommands extends CommandGroup {
                 printError("No backup found in " + backup + ". \"actdctl backup run\" creates one.");
                 if (format().equals("simple") || format().equals("table")) return;
             }
-            var table = new Table("from", "to", "first revision", "last revision", "size", "what", "series");
-            spans.forEach(span -> table.row(span.cells().toArray(String[]::new)));
+            var table = new Table("from", "to", "first revision", "last revision", "size", "what", "series")
+                    .rows(spans, Span::cells);
             print(Actdutl.selectFormat(
                     format(),
                     table.toPlainString().stripTrailing(),

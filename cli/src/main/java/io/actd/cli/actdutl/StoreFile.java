@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.LongConsumer;
 
 /** A store in etcd's format: a snapshot, or the {@code db} of a member. */
-record StoreFile(Path path, BoltFile file) implements Closeable {
+public record StoreFile(Path path, BoltFile file) implements Closeable {
     /** The buckets of etcd and of all extensions. */
     static final List<NamedBucket> BUCKETS = NamedBucket.all(Extensions.state());
 
@@ -33,15 +33,11 @@ record StoreFile(Path path, BoltFile file) implements Closeable {
     static StoreFile open(Path path) throws IOException {
         requireFile(path);
         var store = new StoreFile(path, BoltFile.open(path));
-        if (!store.has("meta")) {
+        if (!Iterables.contains(store.file.buckets(), "meta")) {
             store.close();
             throw CommandException.error(path + " is a bbolt file, but not an etcd store: it has no bucket \"meta\"");
         }
         return store;
-    }
-
-    boolean has(String bucket) {
-        return Iterables.contains(file.buckets(), bucket);
     }
 
     /** Returns the compact revision; -1 if the store was never compacted. */
@@ -134,5 +130,17 @@ record StoreFile(Path path, BoltFile file) implements Closeable {
     @Override
     public void close() throws IOException {
         file.close();
+    }
+
+    /**
+     * Verifies the checksum and every page, and returns the snapshot's revision.
+     *
+     * @throws IOException or {@link CommandException} if the snapshot is corrupt
+     */
+    public static long verify(Path snapshot) throws IOException {
+        verifyChecksum(snapshot);
+        try (var store = open(snapshot)) {
+            return store.read("checking", (bucket, key, value) -> {});
+        }
     }
 }

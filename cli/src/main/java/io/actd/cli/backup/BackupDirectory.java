@@ -50,7 +50,6 @@ public record BackupDirectory(Path path) implements Backup {
         return clusterId() == 0 ? BackupSeries.cluster(series()) : Long.toHexString(clusterId());
     }
 
-    /** Saves the ID that {@link #clusterId} returns. */
     public void saveClusterId(long id) throws IOException {
         sync(Files.write(path.resolve("cluster"), Longs.toByteArray(id)));
     }

@@ -95,7 +95,6 @@ public final class ChangeWriter implements AutoCloseable {
         bytes += length;
     }
 
-    /** Returns the current size of the file. */
     public long bytes() {
         return bytes;
     }

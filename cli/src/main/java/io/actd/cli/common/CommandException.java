@@ -19,17 +19,14 @@ public final class CommandException extends RuntimeException {
         this.exitCode = exitCode;
     }
 
-    /** Creates an exception with exit status {@link #ERROR}. */
     public static CommandException error(String text) {
         return new CommandException(ERROR, text);
     }
 
-    /** Creates an exception with exit status {@link #BAD_ARGUMENTS}. */
     public static CommandException badArguments(String text) {
         return new CommandException(BAD_ARGUMENTS, text);
     }
 
-    /** Returns the exit status of the process. */
     public int exitCode() {
         return exitCode;
     }

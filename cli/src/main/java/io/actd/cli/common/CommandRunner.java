@@ -30,11 +30,6 @@ public final class CommandRunner {
 
     private CommandRunner() {}
 
-    /** Runs a command, and returns its exit status. */
-    public static int run(Object command, String... args) {
-        return run(new CommandLine(command), args);
-    }
-
     /** Runs a command whose output {@code line} may redirect, and returns its exit status. */
     public static int run(CommandLine line, String... args) {
         return run(line, line.getSubcommands().keySet(), args);
@@ -109,7 +104,9 @@ public final class CommandRunner {
                 && missing.getMissing().getFirst() instanceof OptionSpec flag) {
             return "flag needs an argument: " + name(flag);
         }
-        if (failure.getArgSpec() instanceof OptionSpec flag && failure.getValue() != null && isNumber(flag)) {
+        if (failure.getArgSpec() instanceof OptionSpec flag
+                && failure.getValue() != null
+                && (flag.type() == long.class || flag.type() == int.class)) {
             return "invalid argument \"" + failure.getValue() + "\" for \"" + name(flag)
                     + "\" flag: strconv.ParseInt: parsing \"" + failure.getValue() + "\": invalid syntax";
         }
@@ -122,10 +119,6 @@ public final class CommandRunner {
                 .filter(name -> name.startsWith("--"))
                 .findFirst()
                 .orElse(flag.longestName());
-    }
-
-    private static boolean isNumber(OptionSpec flag) {
-        return flag.type() == long.class || flag.type() == int.class;
     }
 
     private static int onFailure(Exception failure, PrintWriter err) {

@@ -20,9 +20,13 @@ public abstract class LocalCommand implements Callable<Integer> {
         return 0;
     }
 
+    final CommandSpec spec() {
+        return Objects.requireNonNull(spec);
+    }
+
     /** Returns the command of the whole tool. */
     protected final CommandSpec root() {
-        return Objects.requireNonNull(spec).root();
+        return spec().root();
     }
 
     /** Returns the value of {@code --write-out}. */
@@ -32,11 +36,11 @@ public abstract class LocalCommand implements Callable<Integer> {
 
     /** Writes to standard output. */
     protected final void print(CharSequence text) {
-        Objects.requireNonNull(spec).commandLine().getOut().append(text).flush();
+        spec().commandLine().getOut().append(text).flush();
     }
 
     /** Writes a line to standard error. */
     protected final void printError(String line) {
-        Objects.requireNonNull(spec).commandLine().getErr().append(line + "\n").flush();
+        spec().commandLine().getErr().append(line + "\n").flush();
     }
 }

@@ -26,7 +26,6 @@ public final class ProgressBar implements AutoCloseable {
         this(label, Unit.BYTES, totalBytes);
     }
 
-    /** Starts timing work that is counted in another unit. */
     public ProgressBar(String label, Unit unit, long total) {
         this(label, unit, total, System.err::println);
     }
@@ -38,7 +37,6 @@ public final class ProgressBar implements AutoCloseable {
                 : new ProgressReporter(Clock.system(), label, unit, total, log);
     }
 
-    /** Counts more work as done. */
     public void add(long amount) {
         reporter.add(amount);
     }
@@ -49,7 +47,6 @@ public final class ProgressBar implements AutoCloseable {
         System.err.flush();
     }
 
-    /** Clears the line. */
     @Override
     public void close() {
         if (drawn) System.err.print(CLEAR_LINE);

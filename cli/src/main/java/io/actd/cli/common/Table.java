@@ -3,6 +3,7 @@ package io.actd.cli.common;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -22,15 +23,20 @@ public final class Table {
         return this;
     }
 
+    /** Adds a row for each item, and returns this table. */
+    public <T> Table rows(List<T> items, Function<T, List<String>> cells) {
+        items.stream().map(cells).forEach(rows::add);
+        return this;
+    }
+
     @Override
     public String toString() {
-        int columns = rows.getFirst().size();
         int[] widths = widths();
         var text = new StringBuilder(line("┌", "┬", "┐", widths));
         for (int r = 0; r < rows.size(); r++) {
             var row = rows.get(r);
             boolean head = r == 0;
-            text.append(joined("│", "│", "│", columns, i -> " " + cell(row.get(i), widths[i], head) + " "));
+            text.append(joined("│", "│", "│", widths.length, i -> " " + cell(row.get(i), widths[i], head) + " "));
             if (head) text.append(line("├", "┼", "┤", widths));
         }
         return text.append(line("└", "┴", "┘", widths)).toString();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.actd.cli.actdutl.Actdutl;
 import io.actd.cli.backup.BackupDirectory;
 import io.actd.cli.backup.ForgedChanges;
@@ -13,6 +14,7 @@ import io.actd.cli.common.PointInTime;
 import io.actd.node.Actd;
 import io.actd.node.rpc.RpcClient;
 import io.actd.node.rpc.TlsOptions;
+import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
@@ -465,7 +467,11 @@ class BackupTest {
         var events = new ArrayList<Event>();
         try (var client = new RpcClient(settings());
                 var watch = client.stream(WatchGrpc.getWatchMethod())) {
-            var all = ClientCommand.Range.of(List.of(""), true, false).watch().setStartRevision(before + 1);
+            var all = WatchCreateRequest.newBuilder()
+                    .setKey(ByteString.copyFrom(new byte[1]))
+                    .setRangeEnd(ByteString.copyFrom(new byte[1]))
+                    .setFragment(true)
+                    .setStartRevision(before + 1);
             watch.send(WatchRequest.newBuilder().setCreateRequest(all).build(), false);
             while (events.size() < 5) events.addAll(watch.next(Long.MAX_VALUE).getEventsList());
             var header = WatchResponse.newBuilder().setHeader(BackupRecorder.currentHeader(client));

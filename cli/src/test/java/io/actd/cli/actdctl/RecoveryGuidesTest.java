@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /**
  * Follows the recovery guides in docs/operations. The commands are read from their Markdown, and only their addresses and paths are
@@ -91,7 +92,8 @@ class RecoveryGuidesTest {
                 return cluster.retry(local.substring("actdctl ".length()));
             }
             case "actdutl" ->
-                assertEquals(0, CommandRunner.run(new Actdutl(), arguments.toArray(String[]::new)), local);
+                assertEquals(
+                        0, CommandRunner.run(new CommandLine(new Actdutl()), arguments.toArray(String[]::new)), local);
             case "actd", "bin/actd" -> {
                 host.flags.putAll(TestCluster.flags(arguments));
                 host.start();

@@ -76,7 +76,7 @@ public final class ConfigValidator {
                 "listen-metrics-urls",
                 "listen-management-urls")) {
             for (var url : settings.urls(flag)) {
-                if (!url.unix() && !url.host().equals("localhost") && !Hosts.isAddress(url.host())) {
+                if (!url.unix() && !url.host().equals("localhost") && !isAddress(url.host())) {
                     throw new ConfigException("expected IP in URL for binding (" + url + ")");
                 }
             }
@@ -341,5 +341,10 @@ public final class ConfigValidator {
                 log.warn("--{} is deprecated, use --feature-gates={}=true|false instead", old, gate);
             case FlagTable.Name.Removed(var old) -> log.warn("--{} has no successor and is ignored", old);
         }
+    }
+
+    /** Returns whether the host is an IP literal, which needs no DNS lookup. */
+    private static boolean isAddress(String host) {
+        return host.contains(":") ? host.matches("[0-9a-fA-F:.]+(%\\S+)?") : host.matches("(\\d{1,3}\\.){3}\\d{1,3}");
     }
 }

@@ -3,27 +3,25 @@ package io.actd.node.config;
 import io.actd.actors.bootstrap.ManualMode;
 import io.actd.actors.bootstrap.MembershipMode;
 import io.actd.actors.bootstrap.StartFlags;
+import io.actd.extensions.BadValueException;
 import io.actd.extensions.Url;
 import io.actd.node.flag.ConfigException;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
+import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The cluster to bootstrap or join, as given by {@code --initial-cluster}. Validation errors use etcd's messages. */
-public final class InitialCluster {
-    private final NodeConfig config;
-    private final Map<String, List<Url>> urlsByName;
-
-    private InitialCluster(NodeConfig config) {
-        this.config = config;
-        this.urlsByName = config.bootstrap().initialCluster();
-    }
+public record InitialCluster(Map<String, List<Url>> urlsByName) {
 
     /**
      * Runs all checks that need no other member (spec OP-33 a to d, OP-35).
@@ -31,36 +29,35 @@ public final class InitialCluster {
      * @throws ConfigException if the flags contradict each other
      */
     public static void check(NodeConfig config) throws ConfigException {
-        new InitialCluster(config).check();
-    }
-
-    private void check() throws ConfigException {
-        if (urlsByName.isEmpty()) throw new ConfigException("initial cluster unset and no discovery endpoints found");
-        var own = urlsByName.get(config.name());
-        if (own == null) {
-            throw new ConfigException(
-                    "couldn't find local name \"" + config.name() + "\" in the initial cluster configuration");
-        }
-        checkDuplicates();
+        var cluster = new InitialCluster(config.bootstrap().initialCluster());
+        if (cluster.urlsByName.isEmpty())
+            throw new ConfigException("initial cluster unset and no discovery endpoints found");
+        var own = cluster.checkedUrlsOf(config.name());
         // A joining member's URLs are those it was added with, whatever it advertises now.
-        if (!config.bootstrap().existing()) checkAdvertised(own);
+        if (!config.bootstrap().existing()) checkAdvertised(config, own);
     }
 
-    private void checkDuplicates() throws ConfigException {
-        var seen = new HashSet<String>();
-        for (var urls : urlsByName.values()) {
-            for (var url : urls) {
-                if (!seen.add(url.text())) throw new ConfigException("initial cluster " + this + " has duplicate url");
-            }
-        }
+    /**
+     * Returns the peer URLs of a member.
+     *
+     * @throws ConfigException if there is no such member, or a URL occurs twice in the cluster
+     */
+    public List<Url> checkedUrlsOf(String name) throws ConfigException {
+        var own = urlsByName.get(name);
+        if (own == null)
+            throw new ConfigException("couldn't find local name \"" + name + "\" in the initial cluster configuration");
+        var all = urlsByName.values().stream().flatMap(List::stream).toList();
+        if (new HashSet<>(all).size() < all.size())
+            throw new ConfigException("initial cluster " + this + " has duplicate url");
+        return own;
     }
 
-    private void checkAdvertised(List<Url> own) throws ConfigException {
+    private static void checkAdvertised(NodeConfig config, List<Url> own) throws ConfigException {
         var advertised = config.urls().advertisedPeers();
         if (new HashSet<>(Url.texts(own)).equals(new HashSet<>(Url.texts(advertised)))) return;
         try {
-            var inCluster = Hosts.resolve(own);
-            var advertisedAddresses = Hosts.resolve(advertised);
+            var inCluster = resolve(own);
+            var advertisedAddresses = resolve(advertised);
             if (inCluster.equals(advertisedAddresses)) return;
             var missing = new HashSet<>(inCluster);
             missing.removeAll(advertisedAddresses);
@@ -85,7 +82,7 @@ public final class InitialCluster {
      *     a different one
      */
     public static void checkRestored(NodeConfig config, MarkerFile.Members restored) throws ConfigException {
-        var flags = new InitialCluster(config);
+        var flags = new InitialCluster(config.bootstrap().initialCluster());
         if (flags.urlsByName.size() < 2 || config.bootstrap().forceNew()) return;
         var own = flags.urlsByName.getOrDefault(config.name(), config.urls().advertisedPeers());
         boolean same = isSameAddresses(restored.ownUrls(), Url.texts(own))
@@ -114,7 +111,7 @@ public final class InitialCluster {
         MembershipMode mode = bootstrap.autoJoin().isPresent()
                 ? bootstrap.autoJoin().get()
                 : new ManualMode(
-                        new InitialCluster(config).initialMembers(),
+                        new InitialCluster(bootstrap.initialCluster()).members(bootstrap.token()),
                         bootstrap.existing(),
                         config.member().reconfiguration().maxLearners(),
                         InitialCluster::isSameAddresses);
@@ -129,26 +126,24 @@ public final class InitialCluster {
                 mode);
     }
 
-    private List<Member> initialMembers() {
-        return urlsByName.entrySet().stream()
-                .map(member -> initialMember(member.getKey(), Url.texts(member.getValue())))
-                .sorted((a, b) -> Long.compareUnsigned(a.getID(), b.getID()))
-                .toList();
-    }
-
-    private Member initialMember(String name, List<String> peerUrls) {
-        return Member.newBuilder()
-                .setID(MemberIds.initial(peerUrls, config.bootstrap().token()))
+    /** Returns the members, sorted by ID. */
+    public List<Member> members(String token) {
+        var members = new ArrayList<Member>();
+        urlsByName.forEach((name, urls) -> members.add(Member.newBuilder()
+                .setID(MemberIds.initial(Url.texts(urls), token))
                 .setName(name)
-                .addAllPeerURLs(peerUrls.stream().sorted().toList())
-                .build();
+                .addAllPeerURLs(Url.texts(urls).stream().sorted().toList())
+                .build()));
+        members.sort((a, b) -> Long.compareUnsigned(a.getID(), b.getID()));
+        return members;
     }
 
     private static boolean isSameAddresses(Collection<String> one, Collection<String> other) {
         if (new HashSet<>(one).equals(new HashSet<>(other))) return true;
         try {
-            return Hosts.resolveAll(one).equals(Hosts.resolveAll(other));
-        } catch (UnknownHostException e) {
+            return resolve(Url.parseList(String.join(",", one)))
+                    .equals(resolve(Url.parseList(String.join(",", other))));
+        } catch (UnknownHostException | BadValueException e) {
             return false;
         }
     }
@@ -160,5 +155,18 @@ public final class InitialCluster {
                 .flatMap(member -> member.getValue().stream().map(url -> member.getKey() + "=" + url))
                 .sorted()
                 .collect(Collectors.joining(","));
+    }
+
+    /** Returns the URLs with host names replaced by addresses. Unix URLs are unchanged. */
+    private static Set<String> resolve(Collection<Url> urls) throws UnknownHostException {
+        var resolved = new TreeSet<String>();
+        for (var url : urls) {
+            resolved.add(
+                    url.unix()
+                            ? url.text()
+                            : url.scheme() + "://"
+                                    + InetAddress.getByName(url.host()).getHostAddress() + ":" + url.port());
+        }
+        return resolved;
     }
 }

@@ -19,9 +19,8 @@ import org.xbill.DNS.Lookup;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
-/** Discovers the initial members from DNS SRV records (spec OP-50). */
-final class SrvRecords {
-
+/** Discovers members and endpoints in DNS SRV records (spec OP-50). */
+public final class SrvRecords {
     private SrvRecords() {}
 
     /**
@@ -32,24 +31,10 @@ final class SrvRecords {
      */
     static Map<String, List<Url>> initialMembers(String domain, String suffix, String name, List<Url> ownUrls)
             throws ConfigException {
-        var service = suffix.isEmpty() ? "" : "-" + suffix;
-        var urls = new ArrayList<Url>();
-        var failures = new ArrayList<String>();
-        for (var scheme : List.of("https", "http")) {
-            var queryName = "_etcd-server" + (scheme.equals("https") ? "-ssl" : "") + service + "._tcp." + domain;
-            try {
-                urls.addAll(urls(queryName, scheme));
-            } catch (IOException | BadValueException e) {
-                failures.add(queryName + ": " + e.getMessage());
-            }
-        }
-        if (urls.isEmpty()) {
-            throw new ConfigException("error querying DNS SRV records: " + String.join("; ", failures));
-        }
         var ownAddresses = ownUrls.stream().flatMap(SrvRecords::addresses).collect(Collectors.toSet());
         var initialMembers = new LinkedHashMap<String, List<Url>>();
         int others = 0;
-        for (var url : urls) {
+        for (var url : serviceUrls("etcd-server", suffix, domain)) {
             boolean isOwn = !Collections.disjoint(ownAddresses, addresses(url).collect(Collectors.toSet()));
             initialMembers
                     .computeIfAbsent(isOwn ? name : Integer.toString(others++), any -> new ArrayList<>())
@@ -59,6 +44,29 @@ final class SrvRecords {
             throw new ConfigException("cannot find local etcd member \"" + name + "\" in SRV records");
         }
         return initialMembers;
+    }
+
+    /**
+     * Returns the URLs in the records {@code _SERVICE[-ssl][-SUFFIX]._tcp.DOMAIN}, those with TLS first.
+     *
+     * @throws ConfigException if there are none
+     */
+    public static List<Url> serviceUrls(String service, String suffix, String domain) throws ConfigException {
+        var name = suffix.isEmpty() ? "" : "-" + suffix;
+        var urls = new ArrayList<Url>();
+        var failures = new ArrayList<String>();
+        for (var scheme : List.of("https", "http")) {
+            var queryName = "_" + service + (scheme.equals("https") ? "-ssl" : "") + name + "._tcp." + domain;
+            try {
+                urls.addAll(urls(queryName, scheme));
+            } catch (IOException | BadValueException e) {
+                failures.add(queryName + ": " + e.getMessage());
+            }
+        }
+        if (urls.isEmpty()) {
+            throw new ConfigException("error querying DNS SRV records: " + String.join("; ", failures));
+        }
+        return urls;
     }
 
     static List<Url> urls(String queryName, String scheme) throws IOException, BadValueException {

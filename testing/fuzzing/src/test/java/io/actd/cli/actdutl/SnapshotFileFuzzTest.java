@@ -71,8 +71,8 @@ class SnapshotFileFuzzTest extends FuzzTarget {
         for (int i = 0; i < Math.min(input.length, usedOffsets.size()); i++) file[usedOffsets.get(i)] = input[i];
         repairFirstMetaPage(file);
         Files.write(path, file, StandardOpenOption.CREATE);
-        if (Arrays.equals(original, file)) assertEquals(5, SnapshotVerifier.revision(path));
-        else assertThrows(CommandException.class, () -> SnapshotVerifier.revision(path));
+        if (Arrays.equals(original, file)) assertEquals(5, StoreFile.verify(path));
+        else assertThrows(CommandException.class, () -> StoreFile.verify(path));
         try (var store = StoreFile.open(path)) {
             SnapshotStatus.of(path);
             var lastKeys = new EnumMap<Bucket, byte[]>(Bucket.class);
