@@ -2,6 +2,7 @@ package io.actd.client;
 
 import io.actd.client.Call.Idempotency;
 import io.actd.client.Settings.Login;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestId;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
@@ -24,7 +25,6 @@ import java.util.function.Function;
  */
 final class ActiveCalls {
     private static final long SWEEP_MILLIS = 10;
-    private static final String AUTH_NOT_ENABLED = "etcdserver: authentication is not enabled";
 
     private final Settings settings;
     private final Endpoints endpoints;
@@ -114,7 +114,7 @@ final class ActiveCalls {
         var token = new CompletableFuture<String>();
         call.whenComplete((text, failure) -> {
             if (failure == null) token.complete(text);
-            else if (AUTH_NOT_ENABLED.equals(failure.getMessage())) token.complete("");
+            else if (EtcdError.AUTH_NOT_ENABLED.text().equals(failure.getMessage())) token.complete("");
             else token.completeExceptionally(failure);
         });
         return token;

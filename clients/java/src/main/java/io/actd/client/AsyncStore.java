@@ -87,27 +87,27 @@ public final class AsyncStore {
 
     /** {@link Store#revisionAt}. */
     public CompletionStage<Long> revisionAt(Instant time) {
-        return toStage(rpc.timeTravel().revisionAt(time), Function.identity());
+        return toStage(rpc.timeTravel.revisionAt(time), Function.identity());
     }
 
     /** {@link Store#changes}. */
     public CompletionStage<List<TimedChange>> changes(Keys keys, long afterRevision, long toRevision) {
-        return toStage(rpc.timeTravel().changes(keys, afterRevision, toRevision), Function.identity());
+        return toStage(rpc.timeTravel.changes(keys, afterRevision, toRevision), Function.identity());
     }
 
     /** {@link Store#previewUndo}. */
     public CompletionStage<UndoResult> previewUndo(Keys keys, long toRevision) {
-        return toStage(rpc.timeTravel().previewUndo(keys, toRevision), Function.identity());
+        return toStage(rpc.timeTravel.previewUndo(keys, toRevision), Function.identity());
     }
 
     /** {@link Store#planUndo}. */
     public CompletionStage<List<UndoStep>> planUndo(Keys keys, long toRevision) {
-        return toStage(rpc.timeTravel().planUndo(keys, toRevision), Function.identity());
+        return toStage(rpc.timeTravel.planUndo(keys, toRevision), Function.identity());
     }
 
     /** {@link Store#undo}. */
     public CompletionStage<UndoResult> undo(Keys keys, long toRevision, long unchangedSince) {
-        return toStage(rpc.timeTravel().undo(keys, toRevision, unchangedSince), Function.identity());
+        return toStage(rpc.timeTravel.undo(keys, toRevision, unchangedSince), Function.identity());
     }
 
     /** {@link Store#session()}. */
@@ -142,7 +142,7 @@ public final class AsyncStore {
 
     /** {@link Store#usage}. */
     public CompletionStage<Usage> usage(Usage.Query query) {
-        return toStage(rpc.usage().usage(query), Function.identity());
+        return toStage(rpc.usage.usage(query), Function.identity());
     }
 
     /** {@link Store#setQuota(String, long, long)}. */
@@ -152,22 +152,22 @@ public final class AsyncStore {
 
     /** {@link Store#setQuota(String, long, long, long)}. */
     public CompletionStage<Void> setQuota(String prefix, long maxKeys, long maxBytes, long maxHistoryBytes) {
-        return toStage(rpc.usage().setQuota(prefix, maxKeys, maxBytes, maxHistoryBytes), Function.identity());
+        return toStage(rpc.usage.setQuota(prefix, maxKeys, maxBytes, maxHistoryBytes), Function.identity());
     }
 
     /** {@link Store#quotas}. */
     public CompletionStage<List<Quota>> quotas() {
-        return toStage(rpc.usage().quotas(), Function.identity());
+        return toStage(rpc.usage.quotas(), Function.identity());
     }
 
     /** {@link Store#setRoleQuota}. */
     public CompletionStage<Void> setRoleQuota(RoleQuota quota) {
-        return toStage(rpc.usage().setRoleQuota(quota), Function.identity());
+        return toStage(rpc.usage.setRoleQuota(quota), Function.identity());
     }
 
     /** {@link Store#roleQuotas}. */
     public CompletionStage<List<RoleQuota>> roleQuotas() {
-        return toStage(rpc.usage().roleQuotas(), Function.identity());
+        return toStage(rpc.usage.roleQuotas(), Function.identity());
     }
 
     /** {@link Store#leases}. */

@@ -49,11 +49,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         AT_MOST_ONCE
     }
 
-    static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> HAS_LEADER =
-            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> REQUEST_ID =
-            Metadata.Key.of(RequestId.HEADER, Metadata.ASCII_STRING_MARSHALLER);
+    static final Metadata.Key<String> TOKEN = header("token");
+    private static final Metadata.Key<String> HAS_LEADER = header("hasleader");
+    private static final Metadata.Key<String> REQUEST_ID = header(RequestId.HEADER);
     private static final long INITIAL_BACKOFF_NANOS = Duration.ofMillis(20).toNanos();
     private static final int MAX_BACKOFF_SHIFT = 4;
     private static final int MAX_LOGINS = 3;
@@ -125,6 +123,10 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         if (!token.isEmpty()) headers.put(TOKEN, token);
         if (needsLeader) headers.put(HAS_LEADER, "true");
         return headers;
+    }
+
+    static Metadata.Key<String> header(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
     }
 
     private void scheduleTickBy(long nanos) {

@@ -53,9 +53,6 @@ final class ErrorClassifier {
     /** In the status that gRPC makes of an RST_STREAM or a GOAWAY, which has no cause. */
     private static final String HTTP2_ERROR = "HTTP/2 error code";
 
-    private static final String RESPONSE_DROPPED =
-            "etcdserver: the write was applied, but its response could not be sent";
-
     private ErrorClassifier() {}
 
     static Action classify(Status status) {
@@ -64,7 +61,7 @@ final class ErrorClassifier {
         if (TOKEN_ERRORS.contains(text)) return Action.LOGIN;
         // In these cases a plain StoreException would imply that nothing was written.
         if (text.startsWith(EtcdError.RESULT_UNAVAILABLE.text())) return Action.RESULT_LOST;
-        if (text.equals(RESPONSE_DROPPED)) return Action.OUTCOME_UNKNOWN;
+        if (text.equals(EtcdError.RESPONSE_DROPPED.text())) return Action.OUTCOME_UNKNOWN;
         if (isTransportFailure(status)) return Action.OUTCOME_UNKNOWN;
         return switch (status.getCode()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, INTERNAL -> Action.OUTCOME_UNKNOWN;

@@ -16,7 +16,7 @@ final class Interception {
     Interception(String method, List<CallInterceptor> interceptors, CompletableFuture<?> call) {
         for (var interceptor : interceptors) {
             logFailure(() -> {
-                var listener = interceptor.onStart(method, this::addHeader);
+                var listener = interceptor.onStart(method, (name, value) -> headers.put(Call.header(name), value));
                 long startNanos = System.nanoTime();
                 call.whenComplete((result, failure) -> logFailure(
                         () -> listener.onComplete(status(failure), Duration.ofNanos(System.nanoTime() - startNanos))));
@@ -35,10 +35,6 @@ final class Interception {
     private static String status(@Nullable Throwable failure) {
         if (failure == null) return "OK";
         return failure instanceof StoreException known ? known.status() : "CANCELLED";
-    }
-
-    private void addHeader(String name, String value) {
-        headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
     }
 
     void addHeadersTo(Metadata request) {

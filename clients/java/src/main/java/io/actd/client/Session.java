@@ -1,7 +1,7 @@
 package io.actd.client;
 
-import io.actd.client.StoreCalls.GrantedLease;
 import io.actd.client.internal.Threads;
+import io.actd.protocol.api.LeaseGrantResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -64,21 +64,21 @@ public final class Session implements AutoCloseable {
     private volatile Validity validity;
     private volatile State state = State.ACTIVE;
 
-    private Session(StoreCalls rpc, ScheduledExecutorService timer, GrantedLease granted, Validity validity) {
+    private Session(StoreCalls rpc, ScheduledExecutorService timer, LeaseGrantResponse granted, Validity validity) {
 
         this.rpc = rpc;
         this.timer = timer;
         // The loss of a session must not wait behind other callbacks: its locks are about to get new holders.
         this.callbacks = new SerialExecutor(task -> Threads.start("actd-session", task), () -> {});
-        this.lease = granted.id();
-        this.ttl = Duration.ofSeconds(granted.ttlSeconds());
+        this.lease = granted.getID();
+        this.ttl = Duration.ofSeconds(granted.getTTL());
         this.validity = validity;
     }
 
     static CompletableFuture<Session> open(StoreCalls rpc, ScheduledExecutorService timer, Duration ttl) {
         var begin = Validity.startingNow();
         return rpc.grant(Math.max(1, ttl.toSeconds())).thenApply(granted -> {
-            var session = new Session(rpc, timer, granted, begin.withTtl(granted.ttlSeconds()));
+            var session = new Session(rpc, timer, granted, begin.withTtl(granted.getTTL()));
             rpc.sessions.add(session);
             session.renewAfter(session.ttl.dividedBy(3));
             session.checkValidity();

@@ -88,15 +88,11 @@ public final class Store implements AutoCloseable {
         } catch (ExecutionException e) {
             throw toStoreException(e.getCause() == null ? e : e.getCause());
         } catch (InterruptedException e) {
-            throw interrupted(call);
+            call.cancel(true);
+            Thread.currentThread().interrupt();
+            throw new StoreException(
+                    "interrupted while waiting for the store; a write may have been applied", "CANCELLED");
         }
-    }
-
-    private static StoreException interrupted(Future<?> call) {
-        call.cancel(true);
-        Thread.currentThread().interrupt();
-        return new StoreException(
-                "interrupted while waiting for the store; a write may have been applied", "CANCELLED");
     }
 
     /** The same calls without blocking. */
@@ -181,7 +177,7 @@ public final class Store implements AutoCloseable {
      * @throws StoreException with status {@code OUT_OF_RANGE} if the cluster did not record times yet
      */
     public long revisionAt(Instant time) {
-        return await(rpc.timeTravel().revisionAt(time));
+        return await(rpc.timeTravel.revisionAt(time));
     }
 
     /**
@@ -192,7 +188,7 @@ public final class Store implements AutoCloseable {
      * @throws CompactedException if some of the changes have been compacted
      */
     public List<TimedChange> changes(Keys keys, long afterRevision, long toRevision) {
-        return await(rpc.timeTravel().changes(keys, afterRevision, toRevision));
+        return await(rpc.timeTravel.changes(keys, afterRevision, toRevision));
     }
 
     /**
@@ -201,7 +197,7 @@ public final class Store implements AutoCloseable {
      * @throws CompactedException if the revision has been compacted
      */
     public UndoResult previewUndo(Keys keys, long toRevision) {
-        return await(rpc.timeTravel().previewUndo(keys, toRevision));
+        return await(rpc.timeTravel.previewUndo(keys, toRevision));
     }
 
     /**
@@ -212,7 +208,7 @@ public final class Store implements AutoCloseable {
      * @throws CompactedException if the revision has been compacted
      */
     public List<UndoStep> planUndo(Keys keys, long toRevision) {
-        return await(rpc.timeTravel().planUndo(keys, toRevision));
+        return await(rpc.timeTravel.planUndo(keys, toRevision));
     }
 
     /**
@@ -223,7 +219,7 @@ public final class Store implements AutoCloseable {
      * @throws StoreException with status {@code ABORTED} if one of the keys was put or deleted after {@code unchangedSince}
      */
     public UndoResult undo(Keys keys, long toRevision, long unchangedSince) {
-        return await(rpc.timeTravel().undo(keys, toRevision, unchangedSince));
+        return await(rpc.timeTravel.undo(keys, toRevision, unchangedSince));
     }
 
     /** Opens a session with a TTL of ten seconds. */
@@ -278,7 +274,7 @@ public final class Store implements AutoCloseable {
 
     /** Reports the keys, bytes and write rates under a prefix, e.g. {@code Usage.of("tenants/")}. Needs actd. */
     public Usage usage(Usage.Query query) {
-        return await(rpc.usage().usage(query));
+        return await(rpc.usage.usage(query));
     }
 
     /** Like {@link #setQuota(String, long, long, long)}, and sets the limit of the history back to its default. */
@@ -295,22 +291,22 @@ public final class Store implements AutoCloseable {
      * @param maxHistoryBytes limits {@link Quota#historyBytes}; 0 for the default
      */
     public void setQuota(String prefix, long maxKeys, long maxBytes, long maxHistoryBytes) {
-        await(rpc.usage().setQuota(prefix, maxKeys, maxBytes, maxHistoryBytes));
+        await(rpc.usage.setQuota(prefix, maxKeys, maxBytes, maxHistoryBytes));
     }
 
     /** Lists the quotas of the prefixes that the user may read, sorted by prefix. Needs actd. */
     public List<Quota> quotas() {
-        return await(rpc.usage().quotas());
+        return await(rpc.usage.quotas());
     }
 
     /** Replaces the quota of an existing role, or removes it if it has no limits. Needs actd, and the role {@code root}. */
     public void setRoleQuota(RoleQuota quota) {
-        await(rpc.usage().setRoleQuota(quota));
+        await(rpc.usage.setRoleQuota(quota));
     }
 
     /** Lists the quotas of the user's roles, or all of them for root, sorted by role. Needs actd. */
     public List<RoleQuota> roleQuotas() {
-        return await(rpc.usage().roleQuotas());
+        return await(rpc.usage.roleQuotas());
     }
 
     /** Administers the members of the cluster. */

@@ -6,6 +6,7 @@ import io.actd.protocol.SequentialKeys;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrantResponse;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
@@ -31,12 +32,16 @@ import java.util.stream.Stream;
 final class StoreCalls {
     private static final int PAGE_SIZE = 1_000;
 
+    final TimeTravelCalls timeTravel;
+    final UsageCalls usage;
     private final ActiveCalls calls;
     /** The sessions that are not lost. Closing the client marks them as lost, which notifies their listeners. */
     final Set<Session> sessions = ConcurrentHashMap.newKeySet();
 
     StoreCalls(ActiveCalls calls) {
         this.calls = calls;
+        this.timeTravel = new TimeTravelCalls(calls);
+        this.usage = new UsageCalls(calls);
     }
 
     CompletableFuture<Result.GetResult> get(Op.Get get) {
@@ -145,27 +150,15 @@ final class StoreCalls {
                 && txn.otherwise().stream().allMatch(StoreCalls::isReadOnly);
     }
 
-    TimeTravelCalls timeTravel() {
-        return new TimeTravelCalls(calls);
-    }
-
-    UsageCalls usage() {
-        return new UsageCalls(calls);
-    }
-
     CompletableFuture<Void> compact(long revision) {
         var request = CompactionRequest.newBuilder().setRevision(revision).build();
         return calls.call(KVGrpc.getCompactMethod(), request, done -> null, Idempotency.AT_MOST_ONCE);
     }
 
     /** Grants a lease; its TTL may be longer than requested. If the response is lost, the lease expires unused. */
-    CompletableFuture<GrantedLease> grant(long ttlSeconds) {
+    CompletableFuture<LeaseGrantResponse> grant(long ttlSeconds) {
         var request = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
-        return calls.call(
-                LeaseGrpc.getLeaseGrantMethod(),
-                request,
-                response -> new GrantedLease(response.getID(), response.getTTL()),
-                Idempotency.IDEMPOTENT);
+        return calls.call(LeaseGrpc.getLeaseGrantMethod(), request, response -> response, Idempotency.IDEMPOTENT);
     }
 
     /** Renews a lease and returns its TTL in seconds; 0 if it no longer exists. */
@@ -186,7 +179,7 @@ final class StoreCalls {
 
     CompletableFuture<Long> grantLease(Duration ttl) {
         if (ttl.compareTo(Duration.ZERO) <= 0) throw new IllegalArgumentException("the TTL must be positive: " + ttl);
-        return grant(ttl.plusNanos(999_999_999).toSeconds()).thenApply(GrantedLease::id);
+        return grant(ttl.plusNanos(999_999_999).toSeconds()).thenApply(LeaseGrantResponse::getID);
     }
 
     CompletableFuture<Duration> renewLease(long lease) {
@@ -221,9 +214,6 @@ final class StoreCalls {
                 Idempotency.READ_ONLY);
     }
 
-    /** A granted lease and its TTL in seconds. */
-    record GrantedLease(long id, long ttlSeconds) {}
-
     /** What a put needs beyond etcd's API. It travels as metadata. */
     private record PutOptions(long ttlSeconds, boolean sequential) {
         static final PutOptions NONE = new PutOptions(0, false);
@@ -240,13 +230,9 @@ final class StoreCalls {
 
         Metadata headers() {
             var headers = new Metadata();
-            if (ttlSeconds > 0) headers.put(key(PutMetadata.TTL), Long.toString(ttlSeconds));
-            if (sequential) headers.put(key(PutMetadata.SEQUENTIAL), "true");
+            if (ttlSeconds > 0) headers.put(Call.header(PutMetadata.TTL), Long.toString(ttlSeconds));
+            if (sequential) headers.put(Call.header(PutMetadata.SEQUENTIAL), "true");
             return headers;
-        }
-
-        private static Metadata.Key<String> key(String name) {
-            return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
         }
     }
 }

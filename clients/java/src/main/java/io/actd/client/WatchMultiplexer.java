@@ -1,7 +1,10 @@
 package io.actd.client;
 
+import static java.util.Objects.requireNonNull;
+
 import io.actd.client.ErrorClassifier.Action;
 import io.actd.client.internal.Threads;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Pushback;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchCancelRequest;
@@ -21,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchMultiplexer {
     private static final Pushback NO_HINT = new Pushback(0);
-    private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
     private static final long ALL_WATCHES = -1;
 
     private final ActiveCalls calls;
@@ -153,14 +154,13 @@ final class WatchMultiplexer {
 
     private synchronized void onLogin(@Nullable String token, @Nullable Throwable failure) {
         if (closed) return;
+        opening = false;
         if (token == null) {
-            opening = false;
-            var cause = failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure;
+            var cause = Store.unwrap(requireNonNull(failure));
             if (cause instanceof AccessDeniedException denied) failAll(denied);
-            else openLater(String.valueOf(cause == null ? "no token" : cause.getMessage()), NO_HINT);
+            else openLater(String.valueOf(cause.getMessage()), NO_HINT);
             return;
         }
-        opening = false;
         stream = new Stream(calls.endpoints().current(), token);
         stream.start();
         for (var watcher : List.copyOf(all)) {
@@ -277,7 +277,9 @@ final class WatchMultiplexer {
         String reason = ErrorClassifier.stripGoPrefix(message.getCancelReason());
         boolean login = ErrorClassifier.classify(Status.UNKNOWN.withDescription(reason)) == Action.LOGIN;
         if (message.getCompactRevision() != 0) {
-            resyncOrFail(watcher, new CompactedException(COMPACTED, "OUT_OF_RANGE", message.getCompactRevision()));
+            resyncOrFail(
+                    watcher,
+                    new CompactedException(EtcdError.COMPACTED.text(), "OUT_OF_RANGE", message.getCompactRevision()));
         } else if (login && calls.authToken().isEnabled()) {
             if (stream != null) stream.restart();
         } else {

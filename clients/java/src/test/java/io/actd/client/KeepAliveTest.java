@@ -149,7 +149,7 @@ class KeepAliveTest {
                 IntStream.range(0, 500)
                         .mapToObj(i -> rpc.grant(600))
                         .toList()
-                        .forEach(grant -> leases.add(grant.join().id()));
+                        .forEach(grant -> leases.add(grant.join().getID()));
             }
             for (var renewal : leases.stream().map(rpc::renewLease).toList())
                 assertEquals(Duration.ofSeconds(600), renewal.join());

@@ -1,5 +1,6 @@
 package io.actd.pekko;
 
+import io.actd.client.AsyncStore;
 import io.actd.client.Bytes;
 import io.actd.client.Change;
 import io.actd.client.KeyValue;
@@ -47,6 +48,7 @@ public final class ActdLease extends Lease {
 
     private final LeaseSettings settings;
     private final ActdStore store;
+    private final AsyncStore client;
     private final String key;
     private final Duration timeout;
     /** Null unless this is the lease of the split brain resolver. */
@@ -72,6 +74,7 @@ public final class ActdLease extends Lease {
     public ActdLease(LeaseSettings settings, ExtendedActorSystem system) {
         this.settings = settings;
         this.store = ActdStore.get(system);
+        this.client = store.store().async();
         this.key = store.prefix() + "lease/" + settings.leaseName();
         this.timeout = settings.timeoutSettings().getOperationTimeout();
         this.resolver = SplitBrainLeasePolicy.of(settings.leaseName(), system);
@@ -136,9 +139,7 @@ public final class ActdLease extends Lease {
         var value = newValue();
         borrowed = value;
         return store.session()
-                .thenCompose(session -> store.store()
-                        .async()
-                        .when(Keys.key(key).hasModRevision(owned.modRevision()))
+                .thenCompose(session -> client.when(Keys.key(key).hasModRevision(owned.modRevision()))
                         .then(Op.put(loan, value).withSession(session))
                         .idempotent()
                         .withTimeout(remaining(deadline))
@@ -147,9 +148,7 @@ public final class ActdLease extends Lease {
     }
 
     private CompletionStage<Optional<KeyValue>> read(String name, long deadline) {
-        return store.store()
-                .async()
-                .when()
+        return client.when()
                 .then(Op.get(name))
                 .withTimeout(remaining(deadline))
                 .commit()
@@ -198,9 +197,7 @@ public final class ActdLease extends Lease {
     /** @param old the key that this owner wrote before it was restarted, to be replaced; null if there is none */
     private CompletionStage<Boolean> put(Session session, String value, @Nullable KeyValue old, long deadline) {
         var free = old == null ? Keys.key(key).isAbsent() : Keys.key(key).hasModRevision(old.modRevision());
-        return store.store()
-                .async()
-                .when(free)
+        return client.when(free)
                 .then(Op.put(key, value).withSession(session))
                 .otherwise(Op.get(key))
                 .idempotent()
@@ -260,9 +257,9 @@ public final class ActdLease extends Lease {
                 onLost(acquisition, String.valueOf(cause.getMessage()));
             }
         };
-        var following = store.store().async().get(Op.get(key)).thenCompose(now -> {
+        var following = client.get(Op.get(key)).thenCompose(now -> {
             listener.onResync(now);
-            return store.store().async().watch(Keys.key(key), now.revision() + 1, listener);
+            return client.watch(Keys.key(key), now.revision() + 1, listener);
         });
         following.whenComplete((watch, failure) -> {
             if (failure == null) acquisition.ended.thenRun(watch::close);
@@ -291,9 +288,7 @@ public final class ActdLease extends Lease {
     }
 
     private CompletionStage<Result.TxnResult> delete(String name, String value) {
-        return store.store()
-                .async()
-                .when(Keys.key(name).hasValue(value))
+        return client.when(Keys.key(name).hasValue(value))
                 .then(Op.delete(name))
                 .idempotent()
                 .withTimeout(timeout)

@@ -87,24 +87,20 @@ public final class ActdSnapshotStore extends SnapshotStore {
         return FutureConverters.asScala(
                 store.when().then(Op.put(key, value)).commit().handle((done, failure) -> {
                     if (failure == null) return null;
-                    var cause = failure instanceof CompletionException && failure.getCause() != null
-                            ? failure.getCause()
-                            : failure;
-                    if (cause instanceof StoreException
+                    if (failure instanceof StoreException
                             && TOO_LARGE
-                                    .matcher(String.valueOf(cause.getMessage()))
+                                    .matcher(String.valueOf(failure.getMessage()))
                                     .find())
                         throw new IllegalArgumentException("a snapshot of " + value.length()
                                 + " bytes exceeds the server's --max-request-bytes (1.5 MiB by default)");
-                    throw new CompletionException(cause);
+                    throw new CompletionException(failure);
                 }));
     }
 
     @Override
     public Future<@Nullable Void> doDeleteAsync(SnapshotMetadata metadata) {
         var key = Keys.key(key(metadata));
-        return FutureConverters.asScala(
-                store.when().then(Op.delete(key)).commit().thenApply(done -> null));
+        return FutureConverters.asScala(delete(key));
     }
 
     @Override
@@ -113,8 +109,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
             return FutureConverters.asScala(CompletableFuture.completedStage(null));
         var keys = range(id, criteria);
         if (criteria.maxTimestamp() == Long.MAX_VALUE && criteria.minTimestamp() <= 0)
-            return FutureConverters.asScala(
-                    store.when().then(Op.delete(keys)).commit().thenApply(done -> null));
+            return FutureConverters.asScala(delete(keys));
         return FutureConverters.asScala(store.getAll(keys).thenCompose(found -> {
             CompletionStage<@Nullable Void> all = CompletableFuture.completedStage(null);
             for (var keyValue : found.keyValues()) {
@@ -124,10 +119,13 @@ public final class ActdSnapshotStore extends SnapshotStore {
                         Payload.of(keyValue.value()).time());
                 if (!criteria.matches(metadata)) continue;
                 var one = Keys.key(keyValue.key());
-                all = all.thenCompose(
-                        before -> store.when().then(Op.delete(one)).commit().thenApply(done -> null));
+                all = all.thenCompose(before -> delete(one));
             }
             return all;
         }));
+    }
+
+    private CompletionStage<@Nullable Void> delete(Keys keys) {
+        return store.when().then(Op.delete(keys)).commit().thenApply(done -> null);
     }
 }
