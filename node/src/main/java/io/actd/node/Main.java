@@ -33,6 +33,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /** The entry point of {@code bin/actd}. Exit statuses and startup output follow spec operations.md §1. */
 public final class Main {
@@ -46,6 +47,10 @@ public final class Main {
     /** Not a constant, because Logback may print to {@code System.out} as it starts, which must be redirected by then. */
     private static Logger log() {
         return LoggerFactory.getLogger(Main.class);
+    }
+
+    private static LoggingEventBuilder fatal() {
+        return log().atError().addMarker(LogLevels.FATAL);
     }
 
     /** Starts a member. Exits with status 2 on a usage error, and with 1 if the member cannot start. */
@@ -84,21 +89,16 @@ public final class Main {
             log().atWarn().addKeyValue("error", e.getMessage()).log("failed to verify flags");
             Logging.printExitReason(err, Level.WARN, String.valueOf(e.getMessage()));
         } catch (ShadowedVariableException e) {
-            log().atError()
-                    .addMarker(LogLevels.FATAL)
-                    .addKeyValue("environment-variable", e.variable())
-                    .log(e.getMessage());
+            fatal().addKeyValue("environment-variable", e.variable()).log(e.getMessage());
             Logging.printExitReason(err, Level.ERROR, e.getMessage() + ": " + e.variable());
         } catch (StartupException e) {
             if (e.isStop()) return RUNNING; // the signal's handler exits the process
-            log().atError()
-                    .addMarker(LogLevels.FATAL)
-                    .addKeyValue("error", e.getMessage())
+            fatal().addKeyValue("error", e.getMessage())
                     .log(e.getCause() instanceof DiscoveryException ? "discovery failed" : "failed to start member");
             Logging.printExitReason(err, Level.ERROR, String.valueOf(e.getMessage()));
         } catch (RuntimeException | Error e) {
             // Threads that have already started would keep the process alive without a member.
-            log().atError().addMarker(LogLevels.FATAL).setCause(e).log("failed to start member");
+            fatal().setCause(e).log("failed to start member");
             Logging.printExitReason(err, Level.ERROR, "failed to start member: " + e);
         }
         return CANNOT_START;

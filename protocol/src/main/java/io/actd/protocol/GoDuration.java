@@ -3,6 +3,7 @@ package io.actd.protocol;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** Parses and formats durations in Go's notation: {@code 1h30m}, {@code 1.5s}, {@code 100ms} (spec OP-2, OP-85). */
@@ -33,8 +34,7 @@ public final class GoDuration {
         var sum = BigDecimal.ZERO;
         var parts = PART.matcher(text);
         while (parts.find()) {
-            var unit = NANOS.get(parts.group(2));
-            if (unit == null) throw new IllegalStateException("unit " + parts.group(2));
+            long unit = Objects.requireNonNull(NANOS.get(parts.group(2)));
             sum = sum.add(new BigDecimal(parts.group(1)).multiply(BigDecimal.valueOf(unit)));
         }
         var nanos = text.startsWith("-") ? sum.negate().toBigInteger() : sum.toBigInteger();
@@ -59,7 +59,6 @@ public final class GoDuration {
     }
 
     private static String decimal(long value, int scale) {
-        var text = BigDecimal.valueOf(value, scale).stripTrailingZeros().toPlainString();
-        return text.isEmpty() ? "0" : text;
+        return BigDecimal.valueOf(value, scale).stripTrailingZeros().toPlainString();
     }
 }

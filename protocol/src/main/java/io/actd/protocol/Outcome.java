@@ -19,12 +19,10 @@ public sealed interface Outcome {
      */
     record Failure(EtcdError error, String detail) implements Outcome {}
 
-    /** Returns a {@link Success} with this response. */
     static Outcome success(Message response) {
         return new Success(response);
     }
 
-    /** Returns a {@link Failure} with this error. */
     static Outcome failure(EtcdError error) {
         return new Failure(error, "");
     }

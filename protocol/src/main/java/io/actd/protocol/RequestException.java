@@ -29,7 +29,6 @@ public final class RequestException extends RuntimeException {
         return new Outcome.Failure(error, detail);
     }
 
-    /** The error that the client receives. */
     public EtcdError error() {
         return error;
     }

@@ -1,5 +1,6 @@
 package io.actd.node.aot;
 
+import io.actd.node.log.LogSettings;
 import io.actd.node.log.Logging;
 import io.actd.node.rpc.RpcClient;
 import io.actd.protocol.api.ClusterGrpc;
@@ -39,7 +40,7 @@ public final class TrainingRun {
      *     that waits for the cache, whose exit cancels the run
      */
     public static void main(String[] args) {
-        Logging.initialize();
+        Logging.initialize(LogSettings.DEFAULT);
         // Not on the common pool, which may have one thread: the shutdown hook needs it to await the member.
         ProcessHandle.of(Long.parseLong(args[3])).ifPresent(owner -> owner.onExit()
                 .thenRun(Thread.ofPlatform().unstarted(() -> System.exit(INTERRUPTED))::start));

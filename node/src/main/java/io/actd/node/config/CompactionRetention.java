@@ -4,7 +4,6 @@ import io.actd.actors.member.MemberConfig.AutoCompaction;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagValues;
 import io.actd.protocol.GoDuration;
-import java.time.Duration;
 
 /** Parses {@code --auto-compaction-mode} and {@code --auto-compaction-retention} (spec OP-93, V10, V11). */
 final class CompactionRetention {
@@ -27,14 +26,11 @@ final class CompactionRetention {
     private static AutoCompaction read(String mode, String text) {
         if (text.isEmpty()) return AutoCompaction.Off.INSTANCE;
         var plain = text.matches("\\d{1,18}");
-        var revisions = mode.equals("revision");
-        var hours = plain ? Long.parseLong(text) : 0;
-        if (plain && !revisions && hours > Duration.ofNanos(Long.MAX_VALUE).toHours()) {
-            throw new IllegalArgumentException("time: invalid duration \"" + text + "h\"");
+        if (mode.equals("revision")) {
+            long count = plain ? Long.parseLong(text) : GoDuration.parse(text).toNanos();
+            return count > 0 ? new AutoCompaction.Revisions(count) : AutoCompaction.Off.INSTANCE;
         }
-        var retention = plain ? Duration.ofHours(revisions ? 0 : hours) : GoDuration.parse(text);
-        var count = plain ? Long.parseLong(text) : retention.toNanos();
-        if (count <= 0) return AutoCompaction.Off.INSTANCE;
-        return revisions ? new AutoCompaction.Revisions(count) : new AutoCompaction.Periodic(retention);
+        var retention = GoDuration.parse(plain ? text + "h" : text);
+        return retention.isPositive() ? new AutoCompaction.Periodic(retention) : AutoCompaction.Off.INSTANCE;
     }
 }

@@ -5,7 +5,6 @@ import io.actd.extensions.Url;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FeatureGate;
 import io.actd.node.flag.Flag;
-import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.tls.CipherSuites;
 import io.actd.protocol.GoDuration;
@@ -56,7 +55,7 @@ public final class ConfigValidator {
         validator.checkSupported();
         validator.warnAboutPlaintextUrls();
         validator.warnAboutValues();
-        settings.usedNames().forEach(ConfigValidator::warnIfDeprecated);
+        settings.deprecations().forEach(log::warn); // spec OP-9
     }
 
     /** V3. */
@@ -328,18 +327,6 @@ public final class ConfigValidator {
                     .addKeyValue("max-request-bytes", request)
                     .addKeyValue("max-request-size", BIG_REQUEST_BYTES)
                     .log("exceeded recommended request limit");
-        }
-    }
-
-    /** Spec OP-9. */
-    private static void warnIfDeprecated(FlagTable.Name used) {
-        switch (used) {
-            case FlagTable.Name.Current ignored -> {}
-            case FlagTable.Name.DeprecatedFlag(var old, var flag) ->
-                log.warn("--{} is deprecated, use --{} instead", old, flag.name());
-            case FlagTable.Name.DeprecatedGate(var old, var gate) ->
-                log.warn("--{} is deprecated, use --feature-gates={}=true|false instead", old, gate);
-            case FlagTable.Name.Removed(var old) -> log.warn("--{} has no successor and is ignored", old);
         }
     }
 

@@ -6,23 +6,22 @@ import io.actd.extensions.AutoJoin;
 import io.actd.extensions.Extension;
 import io.actd.extensions.Url;
 import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.config.ApiExtensions;
 import io.actd.node.extension.Extensions;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
-import io.actd.node.flag.FeatureGate;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.UsageException;
 import io.actd.node.tls.TlsSettings;
 import io.actd.persistence.backend.StorageEngine;
 import io.actd.protocol.api.Member;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.requests.AuthConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The configuration of a member, built from flags that {@link ConfigValidator} has accepted.
@@ -37,10 +36,8 @@ public record NodeConfig(
         Bootstrap bootstrap,
         MemberConfig member,
         Optional<StorageEngine> backend,
-        Api api,
         Security security,
         Observability observability,
-        Map<FeatureGate, Boolean> gates,
         FlagValues flags) {
     /**
      * The URLs that this member listens on and advertises.
@@ -74,13 +71,6 @@ public record NodeConfig(
             boolean replaceLostDisks,
             Optional<DiscoveryFlags> discovery,
             Optional<AutoJoin> autoJoin) {}
-
-    /** The parts of the {@link ApiConfig} that need no files. */
-    public record Api(
-            RequestLimits requests,
-            ApiConfig.ConnectionLimits connections,
-            ApiConfig.HttpAccess httpAccess,
-            Set<ApiConfig.ApiFeature> features) {}
 
     /**
      * TLS for clients and peers, and authentication.
@@ -122,7 +112,7 @@ public record NodeConfig(
                 bootstrap.replaceLostDisks(),
                 Optional.empty(),
                 bootstrap.autoJoin());
-        return new NodeConfig(name, urls, updated, member, backend, api, security, observability, gates, flags);
+        return new NodeConfig(name, urls, updated, member, backend, security, observability, flags);
     }
 
     /** Returns the settings of a member with a WAL. It takes its IDs from there, and ignores the initial-* flags (spec OP-32, OP-37). */
@@ -143,6 +133,11 @@ public record NodeConfig(
                 .addAllPeerURLs(Url.texts(urls.advertisedPeers()))
                 .addAllClientURLs(Url.texts(urls.advertisedClients()))
                 .build();
+    }
+
+    /** Returns the settings of the API layer. */
+    public ApiConfig api(AuthConfig auth, ApiExtensions extensions) {
+        return new NodeConfigReader(flags).api(member, auth, extensions);
     }
 
     /** Returns the directory that contains {@code member/}. */

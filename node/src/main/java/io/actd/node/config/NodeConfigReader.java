@@ -6,7 +6,7 @@ import io.actd.actors.member.MemberConfig.Reconfiguration;
 import io.actd.extensions.AutoJoin;
 import io.actd.extensions.Url;
 import io.actd.grpc.config.ApiConfig;
-import io.actd.node.config.NodeConfig.Api;
+import io.actd.grpc.config.ApiExtensions;
 import io.actd.node.config.NodeConfig.Bootstrap;
 import io.actd.node.config.NodeConfig.Observability;
 import io.actd.node.config.NodeConfig.Urls;
@@ -16,7 +16,9 @@ import io.actd.node.flag.FlagValues;
 import io.actd.persistence.backend.StorageEngine;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.wal.Wal;
+import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
+import io.actd.requests.AuthConfig;
 import io.actd.statemachine.operation.RequestLimits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,10 +50,8 @@ record NodeConfigReader(FlagValues flags) {
                 bootstrap(name, member.walDir(), autoJoin),
                 member,
                 backend(),
-                api(member),
                 SecurityFlags.read(flags),
                 observability(),
-                flags.gates(),
                 flags);
     }
 
@@ -115,8 +115,10 @@ record NodeConfigReader(FlagValues flags) {
                         : Duration.ZERO);
     }
 
-    private Api api(MemberConfig member) {
-        return new Api(
+    ApiConfig api(MemberConfig member, AuthConfig auth, ApiExtensions extensions) {
+        return new ApiConfig(
+                ServerVersion.ETCD,
+                member.electionTimeout(),
                 new RequestLimits(member.maxRequestBytes(), clamp(flags.number("max-txn-ops")), member.quotaBytes()),
                 new ApiConfig.ConnectionLimits(
                         clamp(flags.number("max-concurrent-streams")),
@@ -127,7 +129,9 @@ record NodeConfigReader(FlagValues flags) {
                 ApiConfig.ApiFeature.select(feature -> switch (feature) {
                     case JSON_GATEWAY -> flags.bool("enable-grpc-gateway");
                     case LEARNER_READS -> flags.bool("learner-linearizable-reads");
-                }));
+                }),
+                auth,
+                extensions);
     }
 
     private Observability observability() {

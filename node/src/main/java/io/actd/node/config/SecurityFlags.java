@@ -14,46 +14,33 @@ record SecurityFlags(FlagValues settings) {
     static NodeConfig.Security read(FlagValues settings) throws ConfigException {
         var flags = new SecurityFlags(settings);
         return new NodeConfig.Security(
-                flags.clients(),
-                flags.peers(),
+                flags.tls("", "client-", Optional.empty()),
+                flags.tls("peer-", "peer-", flags.keyFiles("peer-client-")),
                 Math.clamp(settings.number("self-signed-cert-validity"), 1, 1000),
                 settings.bool("peer-skip-client-san-verification"),
                 flags.path("peer-secret-file"),
                 AuthSettings.of(settings));
     }
 
-    private TlsSettings clients() {
-        var certificate = keyFiles("cert-file", "key-file");
+    /**
+     * @param prefix that of the flags which exist without one for clients
+     * @param side that of the other flags
+     */
+    private TlsSettings tls(String prefix, String side, Optional<TlsSettings.KeyFiles> outgoing) {
+        var certificate = keyFiles(prefix);
+        var trust = new TlsSettings.Trust(
+                path(prefix + "trusted-ca-file"),
+                settings.bool(prefix + "client-cert-auth"),
+                path(side + "crl-file"),
+                settings.list(side + "cert-allowed-cn"),
+                settings.list(side + "cert-allowed-hostname"));
         return new TlsSettings(
-                certificate,
-                Optional.empty(),
-                new TlsSettings.Trust(
-                        path("trusted-ca-file"),
-                        settings.bool("client-cert-auth"),
-                        path("client-crl-file"),
-                        settings.list("client-cert-allowed-cn"),
-                        settings.list("client-cert-allowed-hostname")),
-                settings.bool("auto-tls") && certificate.isEmpty(),
-                protocol());
+                certificate, outgoing, trust, settings.bool(prefix + "auto-tls") && certificate.isEmpty(), protocol());
     }
 
-    private TlsSettings peers() {
-        var certificate = keyFiles("peer-cert-file", "peer-key-file");
-        return new TlsSettings(
-                certificate,
-                keyFiles("peer-client-cert-file", "peer-client-key-file"),
-                new TlsSettings.Trust(
-                        path("peer-trusted-ca-file"),
-                        settings.bool("peer-client-cert-auth"),
-                        path("peer-crl-file"),
-                        settings.list("peer-cert-allowed-cn"),
-                        settings.list("peer-cert-allowed-hostname")),
-                settings.bool("peer-auto-tls") && certificate.isEmpty(),
-                protocol());
-    }
-
-    private Optional<TlsSettings.KeyFiles> keyFiles(String certificate, String key) {
-        return path(certificate).map(file -> new TlsSettings.KeyFiles(file, Path.of(settings.text(key))));
+    private Optional<TlsSettings.KeyFiles> keyFiles(String prefix) {
+        return path(prefix + "cert-file")
+                .map(file -> new TlsSettings.KeyFiles(file, Path.of(settings.text(prefix + "key-file"))));
     }
 
     private Optional<Path> path(String flag) {

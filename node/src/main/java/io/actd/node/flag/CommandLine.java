@@ -40,10 +40,9 @@ public final class CommandLine {
         }
         if (i < args.size()) throw new ConfigException("\"" + args.get(i) + "\" is not a valid flag");
         for (var used : settings.usedNames()) {
-            if (used instanceof FlagTable.Name.DeprecatedFlag(var old, var flag)
-                    && settings.isNameUsed(new FlagTable.Name.Current(flag))) {
-                throw new ConfigException("cannot set --" + old + " and --" + flag.name()
-                        + " at the same time, please use --" + flag.name() + " only");
+            if (settings.isOverridden(used)) {
+                throw new ConfigException("cannot set --" + used.name() + " and --" + used.flag()
+                        + " at the same time, please use --" + used.flag() + " only");
             }
         }
         return settings;

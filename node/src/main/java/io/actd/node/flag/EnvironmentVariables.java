@@ -52,7 +52,7 @@ public final class EnvironmentVariables {
 
     private static void applyVariable(FlagValues settings, FlagTable.Name named, String variable, String value)
             throws ConfigException, ShadowedVariableException {
-        if (settings.isNameUsed(named)) {
+        if (settings.usedNames().contains(named)) {
             throw new ShadowedVariableException(variable + "=" + value);
         }
         try {
@@ -66,7 +66,6 @@ public final class EnvironmentVariables {
                 .log("recognized and used environment variable");
     }
 
-    /** Returns the name of a flag's variable. */
     public static String variable(String flagName) {
         return PREFIX + flagName.toUpperCase(Locale.ROOT).replace('-', '_');
     }

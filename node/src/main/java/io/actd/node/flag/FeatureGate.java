@@ -35,7 +35,6 @@ public enum FeatureGate {
         this.stage = stage;
     }
 
-    /** Returns the gate's maturity in etcd. */
     public Stage stage() {
         return stage;
     }

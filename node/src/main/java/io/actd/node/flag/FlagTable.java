@@ -13,42 +13,25 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** All flags, loaded from {@code flags.table}, whose header explains the notation. Immutable. */
 public final class FlagTable {
-    /** What a name on the command line refers to. */
-    public sealed interface Name {
-        /** Returns the name without dashes. */
-        String name();
-
-        /** Returns the type of the value that this name takes. */
-        default FlagType type() {
-            return switch (this) {
-                case Current(var flag) -> flag.type();
-                case DeprecatedFlag(var old, var flag) -> flag.type();
-                case DeprecatedGate ignored -> FlagType.of("bool");
-                case Removed ignored -> FlagType.of("string");
-            };
+    /**
+     * A name on the command line, without dashes. A deprecated name may have no successor, and then no effect (spec OP-9).
+     *
+     * @param flag the current name of the flag that it sets
+     * @param gate the feature gate that it sets instead
+     */
+    public record Name(
+            String name,
+            FlagType type,
+            @Nullable String flag,
+            @Nullable FeatureGate gate) {
+        boolean isDeprecated() {
+            return !name.equals(flag);
         }
-
-        /** The current name of a flag. */
-        record Current(Flag flag) implements Name {
-            @Override
-            public String name() {
-                return flag.name();
-            }
-        }
-
-        /** A deprecated name of a flag (spec OP-9). */
-        record DeprecatedFlag(String name, Flag flag) implements Name {}
-
-        /** A deprecated flag that became a feature gate (spec OP-9). */
-        record DeprecatedGate(String name, FeatureGate gate) implements Name {}
-
-        /** A deprecated flag that has no successor and no effect (spec OP-9). */
-        record Removed(String name) implements Name {}
     }
 
     private final List<Extension> extensions;
@@ -86,13 +69,13 @@ public final class FlagTable {
                 group = new ArrayList<>();
                 groups.put(line.substring(1, line.length() - 1), group);
             } else if (line.contains("=>")) {
-                var named = parseDeprecatedName(line, flags);
+                var named = parseDeprecatedName(line);
                 names.put(named.name(), named);
             } else {
                 var flag = flag(line);
                 group.add(flag);
                 flags.put(flag.name(), flag);
-                names.put(flag.name(), new Name.Current(flag));
+                names.put(flag.name(), new Name(flag.name(), flag.type(), flag.name(), null));
             }
         }
     }
@@ -103,13 +86,14 @@ public final class FlagTable {
         return new Flag(cells[0].trim(), FlagType.of(cells[1].trim()), cells[2].trim(), support, cells[4].trim());
     }
 
-    private static Name parseDeprecatedName(String line, Map<String, Flag> flags) {
+    private Name parseDeprecatedName(String line) {
         var arrow = line.indexOf("=>");
         var old = line.substring(0, arrow).trim();
         var target = line.substring(arrow + 2).trim();
-        if (target.equals("none")) return new Name.Removed(old);
-        if (target.startsWith("gate ")) return new Name.DeprecatedGate(old, FeatureGate.valueOf(target.substring(5)));
-        return new Name.DeprecatedFlag(old, Objects.requireNonNull(flags.get(target), target));
+        if (target.equals("none")) return new Name(old, FlagType.of("string"), null, null);
+        if (target.startsWith("gate "))
+            return new Name(old, FlagType.of("bool"), null, FeatureGate.valueOf(target.substring(5)));
+        return new Name(old, get(target).type(), target, null);
     }
 
     /** Looks up a current or deprecated name, given without dashes. */

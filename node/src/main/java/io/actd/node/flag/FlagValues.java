@@ -6,6 +6,7 @@ import io.actd.extensions.Extension;
 import io.actd.extensions.Flags;
 import io.actd.extensions.MemberSetup;
 import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.node.extension.Extensions;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
@@ -14,6 +15,7 @@ import io.actd.persistence.environment.SystemDisk;
 import io.actd.protocol.GoDuration;
 import io.actd.requests.service.RpcMethods;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -35,7 +37,6 @@ public final class FlagValues implements Flags {
     /** The deprecated gate flags in the syntax of {@code --feature-gates}, each followed by a comma. */
     private final StringBuilder deprecatedGates = new StringBuilder();
 
-    /** Creates values with every flag at its default. */
     public FlagValues(FlagTable table) {
         this.table = table;
     }
@@ -48,14 +49,14 @@ public final class FlagValues implements Flags {
     void set(FlagTable.Name named, String value) throws BadValueException {
         named.type().check(value);
         usedNames.add(named);
-        switch (named) {
-            case FlagTable.Name.Current(var flag) -> given.put(flag.name(), value);
-            case FlagTable.Name.DeprecatedFlag(var old, var flag) -> {
-                if (!isNameUsed(new FlagTable.Name.Current(flag))) given.put(flag.name(), value);
-            }
-            case FlagTable.Name.DeprecatedGate(var old, var gate) -> deprecatedGates.append(gate + "=" + value + ",");
-            case FlagTable.Name.Removed ignored -> {}
-        }
+        if (named.gate() != null) deprecatedGates.append(named.gate() + "=" + value + ",");
+        if (named.flag() != null && !isOverridden(named)) given.put(named.flag(), value);
+    }
+
+    /** Returns whether this is a deprecated name of a flag whose current name was set. */
+    boolean isOverridden(FlagTable.Name named) {
+        return named.isDeprecated()
+                && usedNames.stream().anyMatch(used -> used.name().equals(named.flag()));
     }
 
     /** Returns the extensions whose flags these values include. */
@@ -84,21 +85,6 @@ public final class FlagValues implements Flags {
                 .findFirst();
     }
 
-    /** Sets up those extensions with these values, for one start of a member. */
-    public MemberSetup setUpExtensions(MetricRegistry metrics, Environment environment) {
-        return MemberSetup.of(extensions(), this, metrics, environment);
-    }
-
-    /** Returns the methods that a member with the default flags serves, for the tests that cover all of them. */
-    public static RpcMethods defaultMethods() {
-        var environment = new Environment(
-                Clock.system(), new SystemDisk(), new Random(), new Failpoints(), MemoryBudgets.ofHeap(1 << 30));
-        return new FlagValues(FlagTable.load())
-                .setUpExtensions(new MetricRegistry(), environment)
-                .forApi()
-                .methods();
-    }
-
     @Override
     public boolean isDeclared(String name) {
         return table.find(name).isPresent();
@@ -114,19 +100,28 @@ public final class FlagValues implements Flags {
         return text(name).equals(table.get(name).defaultValue());
     }
 
-    /** Returns whether exactly this name, current or deprecated, was set. */
-    boolean isNameUsed(FlagTable.Name named) {
-        return usedNames.contains(named);
-    }
-
     /** Returns the flags that differ from their defaults. */
     public List<Flag> changedFlags() {
         return table.flags().stream().filter(f -> !isDefault(f.name())).toList();
     }
 
     /** Returns the names, current or deprecated, that were set. */
-    public List<FlagTable.Name> usedNames() {
-        return List.copyOf(usedNames);
+    Set<FlagTable.Name> usedNames() {
+        return usedNames;
+    }
+
+    /** Returns a warning for each deprecated name that was set. */
+    public List<String> deprecations() {
+        var warnings = new ArrayList<String>();
+        for (var used : usedNames) {
+            if (!used.isDeprecated()) continue;
+            var successor = used.gate() == null ? used.flag() : "feature-gates=" + used.gate() + "=true|false";
+            warnings.add("--" + used.name()
+                    + (successor == null
+                            ? " has no successor and is ignored"
+                            : " is deprecated, use --" + successor + " instead"));
+        }
+        return warnings;
     }
 
     @Override
@@ -176,5 +171,14 @@ public final class FlagValues implements Flags {
         } catch (BadValueException e) {
             throw new IllegalStateException("--" + name + " was not checked", e);
         }
+    }
+
+    /** Returns the methods that a member with the default flags serves, for the tests that cover all of them. */
+    public static RpcMethods defaultMethods() {
+        var environment = new Environment(
+                Clock.system(), new SystemDisk(), new Random(), new Failpoints(), MemoryBudgets.ofHeap(1 << 30));
+        return MemberSetup.of(Extensions.ALL, new FlagValues(FlagTable.load()), new MetricRegistry(), environment)
+                .forApi()
+                .methods();
     }
 }

@@ -33,10 +33,7 @@ public final class LogLevels {
 
     /** Returns whether the level admits only fatal lines; actd never logs at dpanic or panic. */
     static boolean isFatalOnly(String name) {
-        return switch (name.toLowerCase(Locale.ROOT)) {
-            case "dpanic", "panic", "fatal" -> true;
-            default -> false;
-        };
+        return name.matches("(?i)dpanic|panic|fatal");
     }
 
     static boolean isFatal(ILoggingEvent event) {
@@ -49,12 +46,6 @@ public final class LogLevels {
     }
 
     static String name(ILoggingEvent event) {
-        if (isFatal(event)) return "fatal";
-        return switch (event.getLevel().toInt()) {
-            case Level.ERROR_INT -> "error";
-            case Level.WARN_INT -> "warn";
-            case Level.INFO_INT -> "info";
-            default -> "debug";
-        };
+        return isFatal(event) ? "fatal" : event.getLevel().toString().toLowerCase(Locale.ROOT);
     }
 }

@@ -58,11 +58,6 @@ public final class Logging {
         return Stream.concat(Stream.of(STDERR, STDOUT), files.stream());
     }
 
-    /** Installs the default format; call it before anything is logged. */
-    public static void initialize() {
-        initialize(LogSettings.DEFAULT);
-    }
-
     /** Installs settings that write to stderr; call it before anything is logged. {@link #configure} later applies the flags. */
     public static void initialize(LogSettings settings) {
         try {
@@ -78,16 +73,7 @@ public final class Logging {
      * @throws IOException if an output cannot be opened; the configuration is then unchanged
      */
     public static void configure(LogSettings settings) throws IOException {
-        apply((LoggerContext) LoggerFactory.getILoggerFactory(), settings);
-        current = settings;
-    }
-
-    /** Prints why the process exits to stderr, unless it has already been logged there at level {@code logged}. */
-    public static void printExitReason(PrintStream err, org.slf4j.event.Level logged, String reason) {
-        if (!current.reachesStandardError(Level.convertAnSLF4JLevel(logged))) err.println("actd: " + reason);
-    }
-
-    private static void apply(LoggerContext context, LogSettings settings) throws IOException {
+        var context = (LoggerContext) LoggerFactory.getILoggerFactory();
         var streams = new LinkedHashMap<String, OutputStream>();
         if (!settings.outputs().contains("/dev/null")) {
             for (var output : settings.outputs()) streams.put(output, open(output, settings));
@@ -111,6 +97,12 @@ public final class Logging {
         // It warns every two seconds while a node cannot join. ReachabilityMonitor logs the changes.
         limit(context, "org.apache.pekko.cluster", debug ? Level.INFO : Level.ERROR);
         streams.forEach((output, stream) -> root.addAppender(appender(context, output, stream, settings)));
+        current = settings;
+    }
+
+    /** Prints why the process exits to stderr, unless it has already been logged there at level {@code logged}. */
+    public static void printExitReason(PrintStream err, org.slf4j.event.Level logged, String reason) {
+        if (!current.reachesStandardError(Level.convertAnSLF4JLevel(logged))) err.println("actd: " + reason);
     }
 
     /** Makes a library log only from this level on, and never more than {@code --log-level} allows. */

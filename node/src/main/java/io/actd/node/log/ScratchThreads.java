@@ -20,7 +20,6 @@ public final class ScratchThreads implements AutoCloseable {
         return mark;
     }
 
-    /** Returns whether the current thread is marked. */
     public static boolean includeCurrent() {
         var mark = MARK.get();
         return mark != null && !mark.closed;

@@ -31,9 +31,9 @@ final class MemberGauges {
                 ServerVersion.ETCD);
         var gates =
                 registry.gauges("etcd_server_feature_enabled", "Whether the feature gate is enabled.", "name", "stage");
-        config.gates()
-                .forEach((gate, on) ->
-                        gates.with(gate.name(), gate.stage().name()).set(on ? 1 : 0));
+        config.flags().gates().forEach((gate, on) -> gates.with(
+                        gate.name(), gate.stage().name())
+                .set(on ? 1 : 0));
         registerRaftGauges();
         registerMembershipGauges();
         registerStoreGauges();

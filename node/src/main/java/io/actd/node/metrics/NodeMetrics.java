@@ -64,12 +64,10 @@ public final class NodeMetrics {
         }
     }
 
-    /** Returns the recorder for the member's actors. */
     public MemberMetrics member() {
         return member;
     }
 
-    /** Returns the recorder for the peer network. */
     public PeerMetrics peers() {
         return peers;
     }

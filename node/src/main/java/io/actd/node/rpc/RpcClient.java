@@ -44,12 +44,10 @@ public final class RpcClient implements AutoCloseable {
             String user,
             String password,
             String token) {
-        /** Returns a copy with only this endpoint. */
         public Settings withEndpoint(URI endpoint) {
             return withEndpoints(List.of(endpoint));
         }
 
-        /** Returns a copy with these endpoints. */
         public Settings withEndpoints(List<URI> urls) {
             return new Settings(urls, tls, dialTimeout, callTimeout, user, password, token);
         }

@@ -56,7 +56,6 @@ public final class RpcException extends RuntimeException {
         return code == UNAVAILABLE || code == DEADLINE_EXCEEDED;
     }
 
-    /** Returns the numeric gRPC status code. */
     public int code() {
         return code;
     }

@@ -20,9 +20,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -117,13 +115,11 @@ final class DataDir {
             }
         }
         if (Platform.IS_WINDOWS) return;
-        var wider = EnumSet.copyOf(Files.getPosixFilePermissions(dataDir));
-        wider.removeAll(EnumSet.of(
-                PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE));
-        if (!wider.isEmpty()) {
+        var permissions = PosixFilePermissions.toString(Files.getPosixFilePermissions(dataDir));
+        if (!permissions.endsWith("------")) {
             log.atWarn()
                     .addKeyValue("data-dir", dataDir)
-                    .addKeyValue("permission", PosixFilePermissions.toString(Files.getPosixFilePermissions(dataDir)))
+                    .addKeyValue("permission", permissions)
                     .addKeyValue("recommended-permission", "rwx------")
                     .log("check file permission");
         }

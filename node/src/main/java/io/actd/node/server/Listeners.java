@@ -17,7 +17,6 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.protocol.ServerVersion;
 import io.actd.requests.LimitReporter;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.memory.ClientMemory;
@@ -43,7 +42,6 @@ import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
-import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,7 +67,7 @@ final class Listeners {
     private final List<String> clientUrls = new CopyOnWriteArrayList<>();
     private final List<String> httpUrls = new CopyOnWriteArrayList<>();
     private final List<ClientPort> clientPorts = new CopyOnWriteArrayList<>();
-    private final List<Supplier<CompletionStage<Done>>> stops = new CopyOnWriteArrayList<>();
+    private final List<Supplier<CompletionStage<?>>> stops = new CopyOnWriteArrayList<>();
     /** Null until {@link #bindMember} is called. */
     private volatile @Nullable HttpEndpoints endpoints;
 
@@ -86,15 +84,7 @@ final class Listeners {
         this.config = config;
         this.metrics = metrics;
         this.security = security;
-        this.apiConfig = new ApiConfig(
-                ServerVersion.ETCD,
-                config.member().electionTimeout(),
-                config.api().requests(),
-                config.api().connections(),
-                config.api().httpAccess(),
-                config.api().features(),
-                security.auth(),
-                extensions);
+        this.apiConfig = config.api(security.auth(), extensions);
     }
 
     /**
@@ -120,7 +110,14 @@ final class Listeners {
         for (var url : config.urls().management()) {
             cluster.start();
             var server = Http.get(system).newServerAt(url.host(), url.portNumber());
-            stopOnClose(await(url, server.bind(ManagementRoutes.of(system, cluster))));
+            try {
+                var binding = server.bind(ManagementRoutes.of(system, cluster))
+                        .toCompletableFuture()
+                        .join();
+                stops.add(() -> binding.terminate(GRACE_PERIOD));
+            } catch (CompletionException e) {
+                throw listenFailure(url, e);
+            }
         }
     }
 
@@ -142,10 +139,6 @@ final class Listeners {
     /** True from the moment the last client port is open until a shutdown begins. */
     boolean isServing() {
         return clientsOpen && !closing;
-    }
-
-    private void stopOnClose(ServerBinding binding) {
-        stops.add(() -> binding.terminate(GRACE_PERIOD).thenApply(terminated -> Done.getInstance()));
     }
 
     /** The result of {@code /readyz}, for Pekko Management's {@code /ready}. */
@@ -256,9 +249,13 @@ final class Listeners {
         try {
             return binder.bind(new ListenEndpoint(address(url), plaintext, tls ? context : null, gate));
         } catch (IOException e) {
-            var address = url.unix() ? "unix " + url.host() : "tcp " + url.host() + ":" + url.port();
-            throw new StartupException("listen " + address + ": " + e.getMessage(), e);
+            throw listenFailure(url, e);
         }
+    }
+
+    private static StartupException listenFailure(Url url, Exception cause) {
+        var address = url.unix() ? "unix " + url.host() : "tcp " + url.host() + ":" + url.port();
+        return new StartupException("listen " + address + ": " + cause.getMessage(), cause);
     }
 
     private static void logServing(List<String> urls, String traffic) {
@@ -276,14 +273,6 @@ final class Listeners {
 
     List<String> clientUrls() {
         return List.copyOf(clientUrls);
-    }
-
-    private static <T> T await(Url url, CompletionStage<T> bound) throws StartupException {
-        try {
-            return bound.toCompletableFuture().join();
-        } catch (CompletionException e) {
-            throw new StartupException("listen tcp " + url.host() + ":" + url.port() + ": " + e.getMessage(), e);
-        }
     }
 
     /** Fails the readiness checks from now on. Clients are still served. */

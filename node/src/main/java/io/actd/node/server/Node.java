@@ -47,6 +47,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -106,7 +107,8 @@ public final class Node {
         this.metrics = new NodeMetrics(config);
         shutdownThread.onClose(metrics::close);
         try {
-            this.extensions = config.flags().setUpExtensions(metrics.registry(), environment);
+            this.extensions =
+                    MemberSetup.of(config.flags().extensions(), config.flags(), metrics.registry(), environment);
         } catch (UncheckedIOException e) {
             throw StartupException.because(e);
         }
@@ -385,12 +387,15 @@ public final class Node {
         shutdown.addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leadership", () -> {
             boolean started = listeners.isServing() || startHost.hasBegunWarmUp();
             listeners.reportNotReady(clients);
-            return started ? prepareStop(member) : CompletableFuture.completedFuture(Done.getInstance());
+            return started
+                    ? ask(member, Member.PrepareStop::new)
+                    : CompletableFuture.completedFuture(Done.getInstance());
         });
         shutdown.addTask(
                 CoordinatedShutdown.PhaseServiceUnbind(), "clients", () -> listeners.closeClients(member, clients));
         shutdown.addTask(CoordinatedShutdown.PhaseServiceStop(), "metrics", listeners::closeMetrics);
-        shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "member", () -> stopMember(member));
+        shutdown.addTask(
+                CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "member", () -> ask(member, Member.Stop::new));
     }
 
     /** Shuts down gracefully, and blocks until everything is flushed and closed. Idempotent. */
@@ -419,14 +424,10 @@ public final class Node {
                 .log("closed etcd server");
     }
 
-    /** A member that has failed does not reply. */
-    private CompletionStage<Done> prepareStop(MemberApi member) {
-        return AskPattern.<Object, Done>ask(system, Member.PrepareStop::new, MEMBER_STOP_TIMEOUT, system.scheduler())
-                .applyToEither(member.whenExited().thenApply(exit -> Done.getInstance()), done -> done);
-    }
-
-    private CompletionStage<Done> stopMember(MemberApi member) {
-        return AskPattern.<Object, Done>ask(system, Member.Stop::new, MEMBER_STOP_TIMEOUT, system.scheduler())
+    /** Also completes when the member exits, because a member that has failed does not reply. */
+    private CompletionStage<Done> ask(
+            MemberApi member, org.apache.pekko.japi.function.Function<ActorRef<Done>, Object> message) {
+        return AskPattern.ask(system, message, MEMBER_STOP_TIMEOUT, system.scheduler())
                 .applyToEither(member.whenExited().thenApply(exit -> Done.getInstance()), done -> done);
     }
 

@@ -13,7 +13,6 @@ public enum NodeExit {
         this.status = status;
     }
 
-    /** The exit status of the process. */
     public int status() {
         return status;
     }

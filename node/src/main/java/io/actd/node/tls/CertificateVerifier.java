@@ -78,12 +78,11 @@ final class CertificateVerifier extends CaTrustManager {
     }
 
     private void checkRevocation(X509Certificate[] chain) throws CertificateException {
-        if (revoked != null) {
-            for (var certificate : chain) {
-                if (revoked.getRevokedCertificate(certificate.getSerialNumber()) != null) {
-                    throw new CertificateException("certificate serial "
-                            + certificate.getSerialNumber().toString(16) + " revoked");
-                }
+        if (revoked == null) return;
+        for (var certificate : chain) {
+            if (revoked.getRevokedCertificate(certificate.getSerialNumber()) != null) {
+                throw new CertificateException(
+                        "certificate serial " + certificate.getSerialNumber().toString(16) + " revoked");
             }
         }
     }

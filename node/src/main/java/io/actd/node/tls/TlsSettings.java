@@ -54,7 +54,6 @@ public record TlsSettings(
         JDK
     }
 
-    /** Returns a copy with this certificate. */
     public TlsSettings with(KeyFiles own) {
         return new TlsSettings(Optional.of(own), outgoing, trust, selfSigned, protocol);
     }

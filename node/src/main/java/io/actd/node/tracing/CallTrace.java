@@ -5,7 +5,7 @@ import io.actd.requests.RequestMetrics.Trace;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.context.Context;
-import java.util.concurrent.TimeUnit;
+import java.time.Instant;
 
 /**
  * The span of one call. If the call proposed a command, the span has one child per stage, in this order:
@@ -16,7 +16,10 @@ final class CallTrace implements Trace {
     private final Tracing tracing;
     private final Span span;
     private final Context context;
-    private final SpanTimestamp times;
+    /** The start of the call on both clocks: spans need wall-clock times, while durations come from {@link System#nanoTime}. */
+    private final Instant start;
+
+    private final long startNanos = System.nanoTime();
     private long requestId;
     private long proposedNanos;
     private long persistedNanos;
@@ -24,11 +27,11 @@ final class CallTrace implements Trace {
     /** Written last and read first, so it publishes the other timestamps. */
     private volatile long appliedNanos;
 
-    CallTrace(Tracing tracing, Span span, Context context, SpanTimestamp times) {
+    CallTrace(Tracing tracing, Span span, Context context, Instant start) {
         this.tracing = tracing;
         this.span = span;
         this.context = context;
-        this.times = times;
+        this.start = start;
     }
 
     @Override
@@ -48,7 +51,7 @@ final class CallTrace implements Trace {
     public void finish(int code) {
         long now = System.nanoTime();
         if (appliedNanos != 0) {
-            long at = recordStage("proposed", times.nanoTime(), proposedNanos);
+            long at = recordStage("proposed", startNanos, proposedNanos);
             at = recordStage("persisted", at, persistedNanos);
             at = recordStage("committed", at, committedNanos);
             at = recordStage("applied", at, appliedNanos);
@@ -59,18 +62,22 @@ final class CallTrace implements Trace {
         span.setAttribute("rpc.system", "grpc");
         span.setAttribute("rpc.grpc.status_code", code);
         if (code != 0) span.setStatus(StatusCode.ERROR, GrpcStatus.NAMES.get(code));
-        span.end(times.epochNanos(now), TimeUnit.NANOSECONDS);
+        span.end(instant(now));
     }
 
     /** Records a child span and returns its end time. */
-    private long recordStage(String name, long startNanos, long endNanos) {
-        long end = Math.max(startNanos, endNanos);
+    private long recordStage(String name, long fromNanos, long toNanos) {
+        long end = Math.max(fromNanos, toNanos);
         tracing.tracer()
                 .spanBuilder(name)
                 .setParent(context)
-                .setStartTimestamp(times.epochNanos(startNanos), TimeUnit.NANOSECONDS)
+                .setStartTimestamp(instant(fromNanos))
                 .startSpan()
-                .end(times.epochNanos(end), TimeUnit.NANOSECONDS);
+                .end(instant(end));
         return end;
+    }
+
+    private Instant instant(long nanoTime) {
+        return start.plusNanos(nanoTime - startNanos);
     }
 }

@@ -14,6 +14,7 @@ import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -71,13 +72,13 @@ public final class Tracing implements AutoCloseable {
         var context = parent == null
                 ? Context.root()
                 : W3CTraceContextPropagator.getInstance().extract(Context.root(), parent, HEADER);
-        var times = SpanTimestamp.now();
+        var start = Instant.now();
         var span = tracer.spanBuilder(method)
                 .setSpanKind(SpanKind.SERVER)
                 .setParent(context)
-                .setStartTimestamp(times.epochNanos(times.nanoTime()), TimeUnit.NANOSECONDS)
+                .setStartTimestamp(start)
                 .startSpan();
-        return span.isRecording() ? new CallTrace(this, span, context.with(span), times) : null;
+        return span.isRecording() ? new CallTrace(this, span, context.with(span), start) : null;
     }
 
     Tracer tracer() {
