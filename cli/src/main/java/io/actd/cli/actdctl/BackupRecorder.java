@@ -96,10 +96,12 @@ final class BackupRecorder {
                     log.accept(e.getMessage() + "; starting a new series with a snapshot");
                     finishFile();
                     series = null;
-                } catch (RpcException e) {
-                    if (!hasConnected || e.text().contains("permission denied")) throw e;
-                    if (!e.text().equals(lastError)) log.accept(e.text() + "; retrying");
-                    lastError = e.text();
+                } catch (RpcException | RpcClient.AuthenticationException e) {
+                    var error = String.valueOf(e.getMessage());
+                    if (!hasConnected || error.contains("permission denied")) throw e;
+                    if (e instanceof RpcClient.AuthenticationException login && !login.isUnanswered()) throw e;
+                    if (!error.equals(lastError)) log.accept(error + "; retrying");
+                    lastError = error;
                     if (isFileDue()) finishFile(); // the last changes of a lost cluster must be uploaded too
                     settings = settings.rotated();
                     pause(RETRY_DELAY_MILLIS);

@@ -1,6 +1,7 @@
 package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandException;
+import io.actd.node.rpc.RpcClient;
 import io.actd.protocol.lock.LockGrpc;
 import io.actd.protocol.lock.LockRequest;
 import io.actd.protocol.lock.UnlockRequest;
@@ -53,10 +54,13 @@ final class LockCommand extends ClientCommand {
         throw CommandException.error("session expired");
     }
 
+    /** Connects again, because the member may have stopped or the token may have expired while the command ran. */
     private void unlock(KeyValue lock) {
-        call(
-                LockGrpc.getUnlockMethod(),
-                UnlockRequest.newBuilder().setKey(lock.getKey()).build());
+        try (var own = new RpcClient(client().settings())) {
+            own.call(
+                    LockGrpc.getUnlockMethod(),
+                    UnlockRequest.newBuilder().setKey(lock.getKey()).build());
+        }
     }
 
     private int execute(KeyValue lock) throws InterruptedException {

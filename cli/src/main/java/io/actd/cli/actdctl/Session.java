@@ -3,6 +3,7 @@ package io.actd.cli.actdctl;
 import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandException;
 import io.actd.node.rpc.RpcClient;
+import io.actd.node.rpc.RpcException;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
@@ -10,6 +11,7 @@ import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -17,34 +19,50 @@ import java.util.concurrent.Semaphore;
  * is interrupted before {@link #close}.
  */
 final class Session implements AutoCloseable {
+    private static final long RETRY_DELAY_MILLIS = 200;
+
     private final RpcClient client;
     private final long lease;
-    /** Keeps the lease alive; exits when the lease expires or the stream fails. */
+    /** Keeps the lease alive; exits when the lease has expired, or no member has renewed it for its TTL. */
     private final Thread keepAliveThread;
 
     private final Thread shutdownHook = new Thread(this::revokeAndExit);
     private volatile boolean acquired;
+    private volatile boolean closed;
 
     Session(RpcClient client, long ttlSeconds) {
         this.client = client;
         var grant = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
-        this.lease = client.call(LeaseGrpc.getLeaseGrantMethod(), grant).getID();
-        this.keepAliveThread = Thread.ofPlatform().daemon().name("lease").start(() -> keepAlive(ttlSeconds));
+        var granted = client.call(LeaseGrpc.getLeaseGrantMethod(), grant);
+        this.lease = granted.getID();
+        this.keepAliveThread =
+                Thread.ofPlatform().daemon().name("lease").start(() -> keepAlive(Duration.ofSeconds(granted.getTTL())));
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
-    private void keepAlive(long ttlSeconds) {
+    /** Reconnects after a failure, because a lock must outlast the restart of a member. */
+    private void keepAlive(Duration ttl) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
-        try (var own = new RpcClient(client.settings());
-                var stream = own.stream(LeaseGrpc.getLeaseKeepAliveMethod())) {
-            while (true) {
-                stream.send(request, false);
-                var response = stream.next(ttlSeconds * 1_000_000_000);
-                if (response == null || response.getTTL() <= 0) break;
-                Thread.sleep(Math.max(1, response.getTTL() * 1000 / 3));
+        var interval = ttl.dividedBy(3);
+        long renewedNanos = System.nanoTime();
+        try {
+            for (var settings = client.settings();
+                    !closed && System.nanoTime() - renewedNanos < ttl.toNanos();
+                    settings = settings.rotated()) {
+                try (var own = new RpcClient(settings)) {
+                    while (own.call(LeaseGrpc.getLeaseKeepAliveMethod(), request, interval)
+                                    .getTTL()
+                            > 0) {
+                        renewedNanos = System.nanoTime();
+                        Thread.sleep(interval);
+                    }
+                    return;
+                } catch (RpcException | RpcClient.AuthenticationException e) {
+                    Thread.sleep(RETRY_DELAY_MILLIS);
+                }
             }
-        } catch (RuntimeException | InterruptedException e) {
-            // the thread's exit signals the end of the session
+        } catch (InterruptedException e) {
+            // the session is closed
         }
     }
 
@@ -88,6 +106,7 @@ final class Session implements AutoCloseable {
         } catch (IllegalStateException shuttingDown) {
             new Semaphore(0).acquireUninterruptibly(); // the hook decides the exit status
         }
+        closed = true;
         keepAliveThread.interrupt();
     }
 }

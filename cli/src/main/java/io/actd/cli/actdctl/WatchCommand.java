@@ -150,8 +150,10 @@ final class WatchCommand extends ClientCommand {
                 }
             } catch (RpcException e) {
                 if (e.code() != RpcException.UNAVAILABLE || !started) throw e;
-                Thread.sleep(RETRY_DELAY_MILLIS);
+            } catch (RpcClient.AuthenticationException e) {
+                if (!e.isUnanswered() || !started) throw e;
             }
+            Thread.sleep(RETRY_DELAY_MILLIS);
         }
     }
 

@@ -212,6 +212,11 @@ public final class RpcClient implements AutoCloseable {
         AuthenticationException(RpcException cause) {
             super(cause.text(), cause, false, false);
         }
+
+        /** Returns whether the credentials were not checked at all, e.g. for lack of a leader. */
+        public boolean isUnanswered() {
+            return getCause() instanceof RpcException failure && failure.isUnanswered();
+        }
     }
 
     /**
