@@ -225,6 +225,7 @@ public final class Actdctl extends CommandGroup {
     /** Whether a flag is set both on the command line and in the environment, which is an error (spec ctl.md §1.1). */
     private static boolean hasConflictingVariable(Map<String, String> environment, String[] parsedArgs) {
         for (var arg : parsedArgs) {
+            if (arg.equals("--")) break;
             var name = arg.replaceFirst("=.*", "");
             var flag =
                     switch (name) {
@@ -290,7 +291,10 @@ public final class Actdctl extends CommandGroup {
             name = user.substring(0, colon);
             secret = user.substring(colon + 1);
         }
-        if (secret == null && !user.isEmpty()) secret = PasswordPrompt.read("Password: ");
+        if (secret == null && !user.isEmpty()) {
+            password = PasswordPrompt.read("Password: "); // a command may connect several times
+            secret = password;
+        }
         return new RpcClient.Settings(
                 urls(),
                 tls(),

@@ -126,7 +126,7 @@ final class CheckOptions {
     }
 
     private static void putDuration(ObjectNode json, String field, String text, String min, String max) {
-        Duration duration = GoText.duration("--" + field, text);
+        Duration duration = GoText.duration(field, text);
         if (duration.compareTo(GoText.duration(field, min)) < 0 || duration.compareTo(GoText.duration(field, max)) > 0)
             throw badArguments("--" + field + " must be from " + min + " to " + max);
         json.put(field, text);

@@ -114,7 +114,7 @@ final class PutCommand extends ClientCommand {
 
     /** Rounds up to seconds. A bare number is in seconds, as for {@code lease grant}. */
     static long seconds(String text) {
-        var duration = GoText.duration("--ttl", text.matches("[0-9]+") ? text + "s" : text);
+        var duration = GoText.duration("ttl", text.matches("[0-9]+") ? text + "s" : text);
         if (!duration.isPositive()) throw badArguments("--ttl must be positive");
         return duration.plusNanos(999_999_999).toSeconds();
     }

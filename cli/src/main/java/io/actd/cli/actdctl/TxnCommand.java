@@ -131,7 +131,7 @@ final class TxnCommand extends ClientCommand {
         return compare.build();
     }
 
-    static RequestOp operation(String line) {
+    private RequestOp operation(String line) {
         var args = GoText.splitArgs(line);
         var rest = args.subList(1, args.size()).toArray(String[]::new);
         var op = RequestOp.newBuilder();
@@ -149,10 +149,13 @@ final class TxnCommand extends ClientCommand {
         }
     }
 
-    private static <V extends ClientCommand> V parse(V command, String... args) {
-        if (new CommandLine(command).parseArgs(args).hasMatchedOption("--request-id"))
+    private <V extends ClientCommand> V parse(V command, String... args) {
+        var parsed = new CommandLine(command).parseArgs(args);
+        if (parsed.hasMatchedOption("--backup"))
+            throw new CommandException(BAD_INPUT, "a txn cannot read from a backup");
+        if (parsed.hasMatchedOption("--request-id"))
             throw new CommandException(BAD_INPUT, "--request-id belongs to the whole txn, not to one of its requests");
-        return command;
+        return withSharedOutput(command);
     }
 
     private void print(ResponseOp result) {

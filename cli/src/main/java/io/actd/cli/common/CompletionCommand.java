@@ -13,8 +13,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  source <(actdutl completion bash)          # or zsh",
-            "  actdutl completion fish | source"
+            "  source <(${ROOT-COMMAND-NAME} completion bash)          # or zsh",
+            "  ${ROOT-COMMAND-NAME} completion fish | source"
         })
 public final class CompletionCommand extends LocalCommand {
     @Parameters(paramLabel = "SHELL", arity = "0..*", description = "bash, zsh or fish")

@@ -1,6 +1,7 @@
 package io.actd.cli.actdctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -48,6 +49,30 @@ class ActdctlTest {
     @AfterAll
     static void stop() {
         server.close();
+    }
+
+    @Test
+    void commandWithSeveralConnections_asksForThePasswordOnce() {
+        var result = tool.runWith("secret\n", "--user=ann", "--dial-timeout=1ms", "endpoint", "status", "--cluster");
+        assertFalse(result.err().contains("a password is required"), result.err());
+    }
+
+    @Test
+    void globalFlagAfterDoubleDash_doesNotConflictWithItsVariable() {
+        assertEquals("OK\n", tool.run("put", "flag", "--", "--endpoints").out());
+    }
+
+    @Test
+    void invalidTtl_namesItsFlag() {
+        assertTrue(tool.run("put", "k", "v", "--ttl=soon").err().contains("for \"--ttl\" flag"));
+    }
+
+    @Test
+    void getInATxn_acceptsATimeButNoBackup() {
+        tool.run("put", "timed", "1");
+        var result = tool.runWith("\nget timed --at 0s\n\n\n", "txn");
+        assertEquals(0, result.exitCode(), result.err());
+        assertEquals(3, tool.runWith("\nget timed --backup b\n\n\n", "txn").exitCode());
     }
 
     @Test
