@@ -7,7 +7,6 @@ public final class RequestException extends RuntimeException {
     private final EtcdError error;
     private final String detail;
 
-    /** Creates an exception whose message is the error's text. */
     public RequestException(EtcdError error) {
         this(error, "");
     }

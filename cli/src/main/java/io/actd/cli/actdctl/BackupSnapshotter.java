@@ -33,7 +33,6 @@ final class BackupSnapshotter {
     /** The retry delay after a local failure, such as a full disk or a corrupt snapshot. */
     private static final Duration LONG_RETRY_DELAY = Duration.ofMinutes(1);
 
-    /** Appends a message to the current change file. */
     @FunctionalInterface
     interface RecordSink {
         void append(Message message) throws IOException;

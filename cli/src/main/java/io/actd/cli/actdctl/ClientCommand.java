@@ -119,7 +119,6 @@ abstract class ClientCommand implements Callable<Integer> {
         print(text + "\n");
     }
 
-    /** Writes buffered output now. */
     final void flush() {
         try {
             flags().out.flush();
@@ -137,7 +136,6 @@ abstract class ClientCommand implements Callable<Integer> {
         if (Boolean.getBoolean("actd.screen")) printError(text.get());
     }
 
-    /** Fails if the requested format is not among {@code supported}. */
     final void requireFormat(String... supported) {
         if (!List.of(supported).contains(format())) throw unsupportedFormat();
     }

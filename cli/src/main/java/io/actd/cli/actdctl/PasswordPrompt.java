@@ -36,7 +36,6 @@ final class PasswordPrompt {
         throw CommandException.badArguments("a password is required, but no input is available: use --password");
     }
 
-    /** Asks for a new password twice. */
     static String readNew(String user) {
         var password = read("Password of " + user + ": ");
         if (!password.equals(read("Type password of " + user + " again for confirmation: "))) {

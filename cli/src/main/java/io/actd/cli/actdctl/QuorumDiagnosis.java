@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * are probed with the {@code hasleader} header, which they check before authentication (spec MD-2): logging in would
  * need a quorum.
  */
-final class QuorumDiagnosis {
+record QuorumDiagnosis(RpcClient.Settings settings) {
     private static final Pattern SYMPTOM = Pattern.compile(
             "^(?!cannot reach).*(deadline exceeded|request timed out|no leader|leader changed|unhealthy cluster)");
 
@@ -32,12 +32,6 @@ final class QuorumDiagnosis {
         State(String text) {
             this.text = text;
         }
-    }
-
-    private final RpcClient.Settings settings;
-
-    private QuorumDiagnosis(RpcClient.Settings settings) {
-        this.settings = settings;
     }
 
     /** Returns lines to append to the error; empty unless a missing leader can have caused it, and one is missing. */

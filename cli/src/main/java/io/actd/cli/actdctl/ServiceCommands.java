@@ -33,7 +33,6 @@ final class ServiceCommands extends CommandGroup {
     private static final String PENDING_WARNING = "Warning: a pending check has no state, so it publishes no instance. "
             + "Is --health-check-networks set on every member? If so, the leader's log gives the reason.";
 
-    /** The base class of the subcommands. */
     abstract static class ServiceCommand extends ClientCommand {
         @Option(names = "--service-prefix", description = "the members' --service-prefix (default /services/)")
         String prefix = InstanceKey.DEFAULT_PREFIX;

@@ -7,6 +7,8 @@ import io.actd.cli.common.CommandRunner;
 import io.actd.cli.common.ProgressBar;
 import io.actd.node.rpc.RpcClient;
 import io.actd.node.rpc.RpcException;
+import io.actd.persistence.environment.Platform;
+import io.actd.persistence.environment.SystemDisk;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.SnapshotRequest;
 import java.io.IOException;
@@ -16,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
@@ -49,9 +50,7 @@ final class SnapshotCommands extends CommandGroup {
             try {
                 var version = save(client(), part, flags().timeoutOr(NO_TIMEOUT).toNanos());
                 Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-                try (var directory = FileChannel.open(file.resolveSibling("."))) {
-                    directory.force(true);
-                }
+                new SystemDisk().syncDirectory(file.resolveSibling("."));
                 println("Snapshot saved at " + args.getFirst());
                 if (!version.isEmpty()) println("Server version " + version);
 
@@ -71,9 +70,8 @@ final class SnapshotCommands extends CommandGroup {
          */
         static String save(RpcClient client, Path part, long nanos) throws IOException {
             Files.deleteIfExists(part);
-            var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
             var options = Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
-            try (var out = FileChannel.open(part, options, ownerOnly);
+            try (var out = FileChannel.open(part, options, Platform.ownerOnlyFile());
                     var stream = client.stream(MaintenanceGrpc.getSnapshotMethod())) {
                 stream.send(SnapshotRequest.getDefaultInstance(), true);
                 var sha256 = Hashing.sha256().newHasher();

@@ -5,10 +5,12 @@ import io.actd.node.rpc.RpcClient;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.PrefixUsage;
 import io.actd.protocol.extension.UsageRequest;
+import io.actd.protocol.extension.UsageResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * One report of {@code top}.
@@ -35,8 +37,9 @@ record UsageReport(long revision, PrefixUsage total, List<PrefixUsage> rows) {
             RpcClient client, ByteString prefix, int depth, int width, UsageRequest.Order order, Duration timeout) {
         var request = UsageRequest.newBuilder().setOrder(order).setLimit(Math.max(width, MAX_CHILDREN));
         var comparator = order == UsageRequest.Order.WRITES ? BUSIEST : LARGEST;
-        var root = client.call(
-                ExtensionGrpc.getUsageMethod(), request.setPrefix(prefix).build(), timeout);
+        Function<ByteString, UsageResponse> usage = of -> client.call(
+                ExtensionGrpc.getUsageMethod(), request.setPrefix(of).build(), timeout);
+        var root = usage.apply(prefix);
         var rows = new ArrayList<PrefixUsage>();
         List<PrefixUsage> level = new ArrayList<>(List.of(root.getTotal()));
         for (int segments = 0; segments < depth && !level.isEmpty(); segments++) {
@@ -48,12 +51,7 @@ record UsageReport(long revision, PrefixUsage total, List<PrefixUsage> rows) {
                     rows.add(parent);
                     continue;
                 }
-                var response = parent.getPrefix().equals(prefix)
-                        ? root
-                        : client.call(
-                                ExtensionGrpc.getUsageMethod(),
-                                request.setPrefix(parent.getPrefix()).build(),
-                                timeout);
+                var response = parent.getPrefix().equals(prefix) ? root : usage.apply(parent.getPrefix());
                 var branches = response.getChildrenList().stream()
                         .filter(child -> child.getPrefix().endsWith(SLASH)
                                 && !child.getPrefix().equals(parent.getPrefix()))

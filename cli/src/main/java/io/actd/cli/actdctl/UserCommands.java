@@ -33,7 +33,6 @@ import picocli.CommandLine.Option;
             UserCommands.RevokeRole.class
         })
 final class UserCommands extends CommandGroup {
-    /** A command that reads a new password. */
     private abstract static class PasswordCommand extends ClientCommand {
         @Option(
                 names = "--interactive",

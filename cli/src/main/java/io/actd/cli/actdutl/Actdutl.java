@@ -50,7 +50,6 @@ public final class Actdutl extends CommandGroup {
     @Option(names = "--version", versionHelp = true, description = "prints the version")
     boolean version;
 
-    /** Returns the text for {@code format}. */
     static String selectFormat(String format, String simple, String json, String fields, String table) {
         return switch (format) {
             case "simple" -> simple + "\n";

@@ -65,7 +65,6 @@ final class DataDirBuilder implements AutoCloseable {
         return created;
     }
 
-    /** The directory for the store. */
     Path snapDir() {
         return tempDir.resolve("member").resolve("snap");
     }

@@ -30,7 +30,6 @@ import picocli.CommandLine.Parameters;
             OfflineBackupCommands.ListCommand.class
         })
 public final class OfflineBackupCommands extends CommandGroup {
-    /** The base class of commands that take the location of a backup. */
     abstract static class BackupCommand extends LocalCommand {
         @Parameters(paramLabel = "LOCATION", description = "the backup: a directory, or s3://BUCKET/PREFIX")
         @Nullable

@@ -142,7 +142,6 @@ public record BackupDirectory(Path path) implements Backup {
         return ChangeWriter.create(new ChangeFile(part, time, firstRevision, false));
     }
 
-    /** Returns the temporary path for a snapshot in progress. */
     public Path tempSnapshot() {
         return path.resolve("snapshot" + ChangeFile.PART);
     }

@@ -13,7 +13,6 @@ import java.time.Instant;
 public record ChangeFile(Path path, Instant time, long firstRevision, boolean isFinished) {
     static final String PART = ".part";
 
-    /** A copy of this file. */
     ChangeFile at(Path copy) {
         return new ChangeFile(copy, time, firstRevision, isFinished);
     }

@@ -2,6 +2,7 @@ package io.actd.cli.backup;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
+import io.actd.persistence.environment.Platform;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +38,8 @@ public final class ChangeWriter implements AutoCloseable {
      * @param file an unfinished file
      */
     static ChangeWriter create(ChangeFile file) throws IOException {
-        var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-        var writer = new ChangeWriter(file, FileChannel.open(file.path(), NEW, ownerOnly), new CRC32C(), 0);
+        var writer =
+                new ChangeWriter(file, FileChannel.open(file.path(), NEW, Platform.ownerOnlyFile()), new CRC32C(), 0);
         writer.crc.update(ChangeRecord.MAGIC);
         writer.write(ByteBuffer.wrap(ChangeRecord.MAGIC));
         BackupDirectory.sync(file.path().resolveSibling("."));

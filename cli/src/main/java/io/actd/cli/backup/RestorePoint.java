@@ -36,7 +36,6 @@ public record RestorePoint(
         return time == null || !Instant.ofEpochMilli(millis).isAfter(time);
     }
 
-    /** Returns the point of the snapshot alone. */
     public RestorePoint snapshotPoint() {
         return new RestorePoint(series, snapshot, snapshot.revision(), null);
     }

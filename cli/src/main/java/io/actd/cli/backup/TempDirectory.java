@@ -23,7 +23,6 @@ public final class TempDirectory implements AutoCloseable {
         this.parent = parent;
     }
 
-    /** Returns the directory. */
     public synchronized Path path() throws IOException {
         if (path == null) {
             path = Files.createTempDirectory(parent, "actd-backup-");

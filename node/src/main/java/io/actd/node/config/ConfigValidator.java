@@ -41,7 +41,7 @@ public final class ConfigValidator {
         validator.checkAdvertiseUrls();
         validator.checkBootstrapMethod();
         validator.checkRaftTiming();
-        CompactionRetention.of(settings);
+        new NodeConfigReader(settings).autoCompaction();
         validator.checkTlsVersions();
         validator.checkCertificates();
         validator.checkTlsFiles();

@@ -135,7 +135,6 @@ public record NodeConfig(
                 .build();
     }
 
-    /** Returns the settings of the API layer. */
     public ApiConfig api(AuthConfig auth, ApiExtensions extensions) {
         return new NodeConfigReader(flags).api(member, auth, extensions);
     }
@@ -145,7 +144,6 @@ public record NodeConfig(
         return member.dataDir();
     }
 
-    /** Returns the directory for the scratch files of the warm-up. */
     public Path warmUpDir() {
         return dataDir().resolve("warm-up");
     }

@@ -2,6 +2,7 @@ package io.actd.node.config;
 
 import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.MemberConfig.AutoCompaction;
 import io.actd.actors.member.MemberConfig.Reconfiguration;
 import io.actd.extensions.AutoJoin;
 import io.actd.extensions.Url;
@@ -16,6 +17,7 @@ import io.actd.node.flag.FlagValues;
 import io.actd.persistence.backend.StorageEngine;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.wal.Wal;
+import io.actd.protocol.GoDuration;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import io.actd.requests.AuthConfig;
@@ -89,7 +91,7 @@ record NodeConfigReader(FlagValues flags) {
                 .flushInterval(orDefault(flags.duration("backend-batch-interval"), DEFAULT_FLUSH_INTERVAL))
                 .compactionBatchLimit(batchLimit <= 0 ? DEFAULT_COMPACTION_BATCH_LIMIT : clamp(batchLimit))
                 .compactionPause(orDefault(flags.duration("compaction-sleep-interval"), DEFAULT_COMPACTION_PAUSE))
-                .autoCompaction(CompactionRetention.of(flags))
+                .autoCompaction(autoCompaction())
                 .reconfiguration(new Reconfiguration(
                         flags.bool("strict-reconfig-check"),
                         clamp(flags.number("max-learners")),
@@ -176,5 +178,31 @@ record NodeConfigReader(FlagValues flags) {
 
     private static int clamp(long value) {
         return Math.clamp(value, 0, Integer.MAX_VALUE);
+    }
+
+    /** Spec OP-93, V10, V11. */
+    AutoCompaction autoCompaction() throws ConfigException {
+        var mode = flags.text("auto-compaction-mode");
+        if (mode.isEmpty()) throw new ConfigException("undefined auto-compaction-mode");
+        if (!mode.equals("periodic") && !mode.equals("revision")) {
+            throw new ConfigException("unknown auto-compaction-mode \"" + mode + "\"");
+        }
+        try {
+            return retention(mode, flags.text("auto-compaction-retention"));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("error parsing CompactionRetention: " + e.getMessage());
+        }
+    }
+
+    /** A plain number is hours or revisions; any other text is a duration, which revision mode reads as its nanoseconds. */
+    private static AutoCompaction retention(String mode, String text) {
+        if (text.isEmpty()) return AutoCompaction.Off.INSTANCE;
+        var plain = text.matches("\\d{1,18}");
+        if (mode.equals("revision")) {
+            long count = plain ? Long.parseLong(text) : GoDuration.parse(text).toNanos();
+            return count > 0 ? new AutoCompaction.Revisions(count) : AutoCompaction.Off.INSTANCE;
+        }
+        var retention = GoDuration.parse(plain ? text + "h" : text);
+        return retention.isPositive() ? new AutoCompaction.Periodic(retention) : AutoCompaction.Off.INSTANCE;
     }
 }

@@ -213,7 +213,7 @@ public final class ConfigFile {
                     case "n", "no", "off" -> "false";
                     default -> text;
                 };
-            case STRING, FLOAT, URLS, URL_MAP, LIST, GATES, CHOICE -> text;
+            case STRING, URLS, URL_MAP, LIST, GATES, CHOICE -> text;
         };
     }
 

@@ -22,7 +22,7 @@ public record FlagType(Kind kind, List<String> choices) {
         BOOL,
         INT,
         UINT,
-        FLOAT,
+
         DURATION,
         URLS,
         URL_MAP,
@@ -52,7 +52,7 @@ public record FlagType(Kind kind, List<String> choices) {
                 if (parseInteger(value).signum() < 0) throw new BadValueException("parse error");
                 if (parseInteger(value).bitLength() > 64) throw new BadValueException("value out of range");
             }
-            case FLOAT -> parseFloat(value);
+
             case DURATION -> {
                 try {
                     GoDuration.parse(value);
@@ -106,14 +106,6 @@ public record FlagType(Kind kind, List<String> choices) {
                 };
         try {
             return new BigInteger(parts.group(1) + parts.group(3).replace("_", ""), radix);
-        } catch (NumberFormatException e) {
-            throw new BadValueException("parse error");
-        }
-    }
-
-    private static void parseFloat(String value) throws BadValueException {
-        try {
-            Double.parseDouble(value);
         } catch (NumberFormatException e) {
             throw new BadValueException("parse error");
         }

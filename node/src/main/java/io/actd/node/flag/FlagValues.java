@@ -100,7 +100,6 @@ public final class FlagValues implements Flags {
         return text(name).equals(table.get(name).defaultValue());
     }
 
-    /** Returns the flags that differ from their defaults. */
     public List<Flag> changedFlags() {
         return table.flags().stream().filter(f -> !isDefault(f.name())).toList();
     }

@@ -86,7 +86,7 @@ public final class HelpText {
             case CHOICE -> String.join("|", flag.type().choices());
             case URL_MAP -> "NAME=URL,...";
             case URLS -> "URLS";
-            case STRING, BOOL, INT, UINT, FLOAT, DURATION, LIST, GATES ->
+            case STRING, BOOL, INT, UINT, DURATION, LIST, GATES ->
                 flag.type().kind().name().toLowerCase(Locale.ROOT);
         };
     }

@@ -113,7 +113,6 @@ final class MemberGauges {
                 HistogramBuckets.B1);
     }
 
-    /** Binds the gauges to the running member. */
     void bind(MemberApi running) {
         member.set(running);
         registry.info("etcd_server_id", "ID of this member.", "server_id", MemberIds.hex(running.memberId()));

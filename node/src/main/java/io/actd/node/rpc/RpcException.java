@@ -30,7 +30,6 @@ public final class RpcException extends RuntimeException {
         this.code = code;
     }
 
-    /** Returns the error of a call whose timeout has expired. */
     public static RpcException timeout() {
         return new RpcException(DEADLINE_EXCEEDED, "context deadline exceeded");
     }

@@ -25,7 +25,6 @@ public record TlsOptions(
         @Nullable Path certificate,
         @Nullable Path key,
         boolean skipVerify) {
-    /** Thrown if the private key does not belong to the certificate. */
     public static final class KeyMismatchException extends IllegalArgumentException {
         KeyMismatchException(Path key, Path certificate) {
             super(TlsErrors.keyMismatch(key, certificate));

@@ -12,7 +12,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * system starts earlier because a joining member needs it to query its peers.
  */
 final class Guardian {
-    /** Starts the member with this configuration. */
     record Start(MemberConfig config) {}
 
     private Guardian() {}

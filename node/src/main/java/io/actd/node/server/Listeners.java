@@ -286,7 +286,6 @@ final class Listeners {
         return new ClientDrain(system, member, api, clientPorts).run().handle((nothing, failure) -> Done.getInstance());
     }
 
-    /** Completes when the metrics and management ports are closed. */
     CompletionStage<Done> closeMetrics() {
         var stopped = stops.stream().map(s -> s.get().toCompletableFuture()).toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(stopped).handle((nothing, failure) -> Done.getInstance());

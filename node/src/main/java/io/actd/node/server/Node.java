@@ -327,7 +327,6 @@ public final class Node {
         }
     }
 
-    /** Returns the request processor of the running member. */
     public RequestProcessor processor() {
         return Objects.requireNonNull(current().processor);
     }
@@ -469,7 +468,6 @@ public final class Node {
         return current().listeners.clientUrls();
     }
 
-    /** Returns the API of the running member. */
     public MemberApi member() {
         return current().ready.join();
     }

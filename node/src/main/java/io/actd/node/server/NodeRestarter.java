@@ -59,7 +59,6 @@ final class NodeRestarter {
         shutDownNode();
     }
 
-    /** Returns whether {@link #stop} was called. */
     boolean isCancelled() {
         return cancelled;
     }

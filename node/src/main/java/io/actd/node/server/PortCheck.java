@@ -28,7 +28,6 @@ final class PortCheck {
         }
     }
 
-    /** A loopback address with a port that is free now. */
     static InetSocketAddress freeOnLoopback() throws IOException {
         try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return new InetSocketAddress(socket.getInetAddress(), socket.getLocalPort());
