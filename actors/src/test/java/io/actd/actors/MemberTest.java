@@ -10,7 +10,7 @@ import io.actd.actors.api.ReadTask;
 import io.actd.actors.maintenance.NoSpaceAlarm;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.MemberConfigBuilder;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberExtensions;
 import io.actd.actors.member.StorageSettings;
@@ -86,7 +86,7 @@ class MemberTest {
                 .addPeerURLs("http://127.0.0.1:23800")
                 .addClientURLs("http://127.0.0.1:23790")
                 .build();
-        var config = MemberConfig.builder(self, 0x48276a8f75b6a87L, dir)
+        var config = new MemberConfigBuilder(self, 0x48276a8f75b6a87L, dir)
                 .snapshotCount(1000)
                 .catchupEntries(500)
                 .diskReserveBytes(diskReserveBytes)

@@ -8,6 +8,7 @@ import com.google.protobuf.MessageLite;
 import com.typesafe.config.ConfigFactory;
 import io.actd.actors.Member;
 import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
@@ -27,6 +28,7 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.protocol.Feature;
+import io.actd.protocol.ServerVersion;
 import io.actd.requests.RequestProcessor;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -46,6 +48,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Enumeration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -262,11 +265,32 @@ public final class TestServer implements AutoCloseable {
                 .addPeerURLs("http://127.0.0.1:23800")
                 .addClientURLs("http://127.0.0.1:23790")
                 .build();
-        return MemberConfig.builder(self, 0x48276a8f75b6a87L, dir)
-                .snapshotCount(1000)
-                .catchupEntries(500)
-                .quotaBytes(quotaBytes)
-                .build();
+        return new MemberConfig(
+                self,
+                /* clusterId= */ 0x48276a8f75b6a87L,
+                MemberConfig.Start.BOOTSTRAP,
+                /* initialMembers= */ List.of(self.toBuilder().clearClientURLs().build()),
+                dir,
+                dir.resolve("member").resolve("wal"),
+                /* maxWals= */ 5,
+                /* heartbeat= */ Duration.ofMillis(100),
+                /* electionTimeout= */ Duration.ofSeconds(1),
+                /* preVote= */ true,
+                /* initialTickAdvance= */ true,
+                /* snapshotCount= */ 1000,
+                /* catchupEntries= */ 500,
+                quotaBytes,
+                /* diskReserveBytes= */ 0,
+                /* maxRequestBytes= */ 1536 << 10,
+                /* watchProgressInterval= */ Duration.ofMinutes(10),
+                /* leaseCheckpointInterval= */ Duration.ofMinutes(5),
+                /* flushInterval= */ Duration.ofMillis(100),
+                /* compactionBatchLimit= */ 10_000,
+                /* compactionPause= */ Duration.ofMillis(10),
+                MemberConfig.AutoCompaction.Off.INSTANCE,
+                MemberConfig.Reconfiguration.DEFAULTS,
+                ServerVersion.CURRENT.toString(),
+                CorruptionCheckSettings.NONE);
     }
 
     /** Waits until the new cluster has decided its version, and so has enabled its features. */

@@ -1,13 +1,12 @@
 package io.actd.actors.member;
 
-import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
 /**
- * The configuration of one member, created with {@link #builder}. IDs and initial members are already computed
+ * The configuration of one member. IDs and initial members are already computed
  * (spec OP-38).
  *
  * @param self this member's ID, name, peer URLs and client URLs
@@ -113,11 +112,6 @@ public record MemberConfig(
         return (electionTimeout.toMillis() * 3 / 2 + 999) / 1000;
     }
 
-    /** Returns a builder whose defaults bootstrap a single-member cluster. */
-    public static Builder builder(Member self, long clusterId, Path dataDir) {
-        return new Builder(self, clusterId, dataDir);
-    }
-
     /** Returns the same settings for another member or cluster. */
     public MemberConfig withIdentity(Member self, long clusterId, Start start, List<Member> initialMembers) {
         return new MemberConfig(
@@ -146,204 +140,5 @@ public record MemberConfig(
                 reconfiguration,
                 serverVersion,
                 corruptionChecks);
-    }
-
-    /** Sets the components of a {@link MemberConfig} by name. */
-    public static final class Builder {
-        private final Member self;
-        private final long clusterId;
-        private Start start = Start.BOOTSTRAP;
-        private List<Member> initialMembers;
-        private final Path dataDir;
-        private Path walDir;
-        private int maxWals = 5;
-        private Duration heartbeat = Duration.ofMillis(100);
-        private Duration electionTimeout = Duration.ofSeconds(1);
-        private boolean preVote = true;
-        private boolean initialTickAdvance = true;
-        private long snapshotCount = 10_000;
-        private long catchupEntries = 5000;
-        private long quotaBytes = 2L << 30;
-        private long diskReserveBytes;
-        private int maxRequestBytes = 1536 << 10;
-        private Duration watchProgressInterval = Duration.ofMinutes(10);
-        private Duration leaseCheckpointInterval = Duration.ofMinutes(5);
-        private Duration flushInterval = Duration.ofMillis(100);
-        private int compactionBatchLimit = 10_000;
-        private Duration compactionPause = Duration.ofMillis(10);
-        private AutoCompaction autoCompaction = AutoCompaction.Off.INSTANCE;
-        private Reconfiguration reconfiguration = Reconfiguration.DEFAULTS;
-        private String serverVersion = ServerVersion.CURRENT.toString();
-        private CorruptionCheckSettings corruptionChecks = CorruptionCheckSettings.NONE;
-
-        private Builder(Member self, long clusterId, Path dataDir) {
-            this.self = self;
-            this.clusterId = clusterId;
-            this.dataDir = dataDir;
-            this.initialMembers = List.of(self.toBuilder().clearClientURLs().build());
-            this.walDir = dataDir.resolve("member").resolve("wal");
-        }
-
-        /** Defaults to {@link Start#BOOTSTRAP}. */
-        public Builder start(Start value) {
-            start = value;
-            return this;
-        }
-
-        /** Defaults to this member alone, without its client URLs. */
-        public Builder initialMembers(List<Member> value) {
-            initialMembers = value;
-            return this;
-        }
-
-        /** Defaults to {@code member/wal} in the data directory. */
-        public Builder walDir(Path value) {
-            walDir = value;
-            return this;
-        }
-
-        /** Defaults to 5. */
-        public Builder maxWals(int value) {
-            maxWals = value;
-            return this;
-        }
-
-        /** Defaults to 100 ms. */
-        public Builder heartbeat(Duration value) {
-            heartbeat = value;
-            return this;
-        }
-
-        /** Defaults to 1 s. */
-        public Builder electionTimeout(Duration value) {
-            electionTimeout = value;
-            return this;
-        }
-
-        /** Enabled by default. */
-        public Builder preVote(boolean value) {
-            preVote = value;
-            return this;
-        }
-
-        /** Enabled by default. */
-        public Builder initialTickAdvance(boolean value) {
-            initialTickAdvance = value;
-            return this;
-        }
-
-        /** Defaults to 10,000 entries. */
-        public Builder snapshotCount(long value) {
-            snapshotCount = value;
-            return this;
-        }
-
-        /** Defaults to 5,000 entries. */
-        public Builder catchupEntries(long value) {
-            catchupEntries = value;
-            return this;
-        }
-
-        /** Defaults to 2 GiB. */
-        public Builder quotaBytes(long value) {
-            quotaBytes = value;
-            return this;
-        }
-
-        /** Defaults to no reserve. */
-        public Builder diskReserveBytes(long value) {
-            diskReserveBytes = value;
-            return this;
-        }
-
-        /** Defaults to 1.5 MiB. */
-        public Builder maxRequestBytes(int value) {
-            maxRequestBytes = value;
-            return this;
-        }
-
-        /** Defaults to 10 minutes. */
-        public Builder watchProgressInterval(Duration value) {
-            watchProgressInterval = value;
-            return this;
-        }
-
-        /** Defaults to 5 minutes. */
-        public Builder leaseCheckpointInterval(Duration value) {
-            leaseCheckpointInterval = value;
-            return this;
-        }
-
-        /** Defaults to 1,000 records. */
-        public Builder compactionBatchLimit(int value) {
-            compactionBatchLimit = value;
-            return this;
-        }
-
-        /** Defaults to 10 ms. */
-        public Builder compactionPause(Duration value) {
-            compactionPause = value;
-            return this;
-        }
-
-        /** Defaults to 100 ms. */
-        public Builder flushInterval(Duration value) {
-            flushInterval = value;
-            return this;
-        }
-
-        /** Off by default. */
-        public Builder autoCompaction(AutoCompaction value) {
-            autoCompaction = value;
-            return this;
-        }
-
-        /** Defaults to {@link Reconfiguration#DEFAULTS}. */
-        public Builder reconfiguration(Reconfiguration value) {
-            reconfiguration = value;
-            return this;
-        }
-
-        /** Defaults to the version of this build. */
-        public Builder serverVersion(String value) {
-            serverVersion = value;
-            return this;
-        }
-
-        /** Defaults to no checks. */
-        public Builder corruptionChecks(CorruptionCheckSettings value) {
-            corruptionChecks = value;
-            return this;
-        }
-
-        /** Returns the configuration, without validating it. */
-        public MemberConfig build() {
-            return new MemberConfig(
-                    self,
-                    clusterId,
-                    start,
-                    initialMembers,
-                    dataDir,
-                    walDir,
-                    maxWals,
-                    heartbeat,
-                    electionTimeout,
-                    preVote,
-                    initialTickAdvance,
-                    snapshotCount,
-                    catchupEntries,
-                    quotaBytes,
-                    diskReserveBytes,
-                    maxRequestBytes,
-                    watchProgressInterval,
-                    leaseCheckpointInterval,
-                    flushInterval,
-                    compactionBatchLimit,
-                    compactionPause,
-                    autoCompaction,
-                    reconfiguration,
-                    serverVersion,
-                    corruptionChecks);
-        }
     }
 }

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.MemberConfigBuilder;
 import io.actd.actors.member.MemberExtensions;
 import io.actd.actors.peer.InMemoryNetwork;
 import io.actd.actors.peer.PeerConfig;
@@ -217,7 +218,7 @@ public final class TestCluster implements AutoCloseable {
 
     private MemberConfig config(Member self, MemberConfig.Start start, List<Member> initial, String version) {
         var home = dir.resolve("m" + self.getID());
-        return MemberConfig.builder(
+        return new MemberConfigBuilder(
                         self.toBuilder()
                                 .addClientURLs("http://127.0.0.1:" + (23700 + self.getID()))
                                 .build(),

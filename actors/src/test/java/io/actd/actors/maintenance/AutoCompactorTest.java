@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.actd.actors.lease.SingleMemberLog;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberConfig.AutoCompaction;
+import io.actd.actors.member.MemberConfigBuilder;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
@@ -80,7 +81,7 @@ class AutoCompactorTest {
     }
 
     private static MemberConfig config(AutoCompaction mode) {
-        return MemberConfig.builder(Member.getDefaultInstance(), 9, Path.of("none"))
+        return new MemberConfigBuilder(Member.getDefaultInstance(), 9, Path.of("none"))
                 .quotaBytes(0)
                 .maxRequestBytes(1 << 20)
                 .autoCompaction(mode)

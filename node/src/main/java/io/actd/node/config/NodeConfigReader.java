@@ -73,32 +73,41 @@ record NodeConfigReader(FlagValues flags) {
         long quota = flags.number("quota-backend-bytes");
         long batchLimit = flags.number("compaction-batch-limit");
         boolean checkpoints = flags.gates().getOrDefault(FeatureGate.LeaseCheckpoint, false);
-        var member = MemberConfig.builder(Member.getDefaultInstance(), 0, dataDir);
-        flags.optional("wal-dir").map(Path::of).ifPresent(member::walDir);
-        return member.maxWals(clamp(flags.number("max-wals")))
-                .heartbeat(Duration.ofMillis(flags.number("heartbeat-interval")))
-                .electionTimeout(Duration.ofMillis(flags.number("election-timeout")))
-                .preVote(flags.bool("pre-vote"))
-                .initialTickAdvance(flags.bool("initial-election-tick-advance"))
-                .snapshotCount(orDefault(flags.number("snapshot-count"), DEFAULT_SNAPSHOT_COUNT))
-                .catchupEntries(orDefault(flags.number("snapshot-catchup-entries"), DEFAULT_CATCHUP_ENTRIES))
-                .quotaBytes(quota == 0 ? DEFAULT_QUOTA_BYTES : Math.max(quota, -1))
-                .diskReserveBytes(flags.number("disk-reserve-bytes"))
-                .maxRequestBytes(clamp(flags.number("max-request-bytes")))
-                .watchProgressInterval(
-                        orDefault(flags.duration("watch-progress-notify-interval"), DEFAULT_PROGRESS_INTERVAL))
-                .leaseCheckpointInterval(checkpoints ? LEASE_CHECKPOINT_INTERVAL : Duration.ZERO)
-                .flushInterval(orDefault(flags.duration("backend-batch-interval"), DEFAULT_FLUSH_INTERVAL))
-                .compactionBatchLimit(batchLimit <= 0 ? DEFAULT_COMPACTION_BATCH_LIMIT : clamp(batchLimit))
-                .compactionPause(orDefault(flags.duration("compaction-sleep-interval"), DEFAULT_COMPACTION_PAUSE))
-                .autoCompaction(autoCompaction())
-                .reconfiguration(new Reconfiguration(
+        var walDir = flags.optional("wal-dir")
+                .map(Path::of)
+                .orElse(dataDir.resolve("member").resolve("wal"));
+        // NodeConfig adds the identity, once the start protocol has found it.
+        return new MemberConfig(
+                Member.getDefaultInstance(),
+                /* clusterId= */ 0,
+                MemberConfig.Start.BOOTSTRAP,
+                /* initialMembers= */ List.of(),
+                dataDir,
+                walDir,
+                /* maxWals= */ clamp(flags.number("max-wals")),
+                /* heartbeat= */ Duration.ofMillis(flags.number("heartbeat-interval")),
+                /* electionTimeout= */ Duration.ofMillis(flags.number("election-timeout")),
+                /* preVote= */ flags.bool("pre-vote"),
+                /* initialTickAdvance= */ flags.bool("initial-election-tick-advance"),
+                /* snapshotCount= */ orDefault(flags.number("snapshot-count"), DEFAULT_SNAPSHOT_COUNT),
+                /* catchupEntries= */ orDefault(flags.number("snapshot-catchup-entries"), DEFAULT_CATCHUP_ENTRIES),
+                /* quotaBytes= */ quota == 0 ? DEFAULT_QUOTA_BYTES : Math.max(quota, -1),
+                /* diskReserveBytes= */ flags.number("disk-reserve-bytes"),
+                /* maxRequestBytes= */ clamp(flags.number("max-request-bytes")),
+                /* watchProgressInterval= */ orDefault(
+                        flags.duration("watch-progress-notify-interval"), DEFAULT_PROGRESS_INTERVAL),
+                /* leaseCheckpointInterval= */ checkpoints ? LEASE_CHECKPOINT_INTERVAL : Duration.ZERO,
+                /* flushInterval= */ orDefault(flags.duration("backend-batch-interval"), DEFAULT_FLUSH_INTERVAL),
+                /* compactionBatchLimit= */ batchLimit <= 0 ? DEFAULT_COMPACTION_BATCH_LIMIT : clamp(batchLimit),
+                /* compactionPause= */ orDefault(flags.duration("compaction-sleep-interval"), DEFAULT_COMPACTION_PAUSE),
+                autoCompaction(),
+                new Reconfiguration(
                         flags.bool("strict-reconfig-check"),
                         clamp(flags.number("max-learners")),
                         autoJoin.isPresent(),
-                        autoJoin.map(AutoJoin::zone).orElse("")))
-                .corruptionChecks(corruptionChecks())
-                .build();
+                        autoJoin.map(AutoJoin::zone).orElse("")),
+                ServerVersion.CURRENT.toString(),
+                corruptionChecks());
     }
 
     private Optional<StorageEngine> backend() {

@@ -1,6 +1,8 @@
 package io.actd.simulation;
 
+import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
+import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,16 +28,31 @@ public final class MemberSettings {
 
     static MemberConfig of(Plan plan, Member self, List<Member> initial, MemberConfig.Reconfiguration reconfiguration) {
         var dataDir = Path.of("/" + self.getName());
-        return MemberConfig.builder(self, CLUSTER_ID, dataDir)
-                .initialMembers(initial)
-                .reconfiguration(reconfiguration)
-                .maxWals(2)
-                .electionTimeout(ELECTION_TIMEOUT)
-                .snapshotCount(plan.snapshotCount())
-                .catchupEntries(plan.catchupEntries())
-                .watchProgressInterval(Duration.ofSeconds(2))
-                .leaseCheckpointInterval(LEASE_CHECKPOINT_INTERVAL)
-                .compactionBatchLimit(10)
-                .build();
+        return new MemberConfig(
+                self,
+                /* clusterId= */ CLUSTER_ID,
+                MemberConfig.Start.BOOTSTRAP,
+                /* initialMembers= */ initial,
+                dataDir,
+                dataDir.resolve("member").resolve("wal"),
+                /* maxWals= */ 2,
+                /* heartbeat= */ Duration.ofMillis(100),
+                /* electionTimeout= */ ELECTION_TIMEOUT,
+                /* preVote= */ true,
+                /* initialTickAdvance= */ true,
+                /* snapshotCount= */ plan.snapshotCount(),
+                /* catchupEntries= */ plan.catchupEntries(),
+                /* quotaBytes= */ 2L << 30,
+                /* diskReserveBytes= */ 0,
+                /* maxRequestBytes= */ 1536 << 10,
+                /* watchProgressInterval= */ Duration.ofSeconds(2),
+                /* leaseCheckpointInterval= */ LEASE_CHECKPOINT_INTERVAL,
+                /* flushInterval= */ Duration.ofMillis(100),
+                /* compactionBatchLimit= */ 10,
+                /* compactionPause= */ Duration.ofMillis(10),
+                MemberConfig.AutoCompaction.Off.INSTANCE,
+                reconfiguration,
+                ServerVersion.CURRENT.toString(),
+                CorruptionCheckSettings.NONE);
     }
 }

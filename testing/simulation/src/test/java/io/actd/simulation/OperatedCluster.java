@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
+import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.extension.MembershipSettings;
@@ -72,11 +74,33 @@ final class OperatedCluster implements AutoCloseable {
             var self = member.toBuilder()
                     .addClientURLs("http://" + member.getName() + ":2379")
                     .build();
-            var config = MemberConfig.builder(self, 0, Path.of("/" + self.getName()))
-                    .initialMembers(members.subList(0, 3))
-                    .electionTimeout(electionTimeout)
-                    .reconfiguration(new MemberConfig.Reconfiguration(true, 1, managed, ""))
-                    .build();
+            var dataDir = Path.of("/" + self.getName());
+            var config = new MemberConfig(
+                    self,
+                    /* clusterId= */ 0,
+                    MemberConfig.Start.BOOTSTRAP,
+                    /* initialMembers= */ members.subList(0, 3),
+                    dataDir,
+                    dataDir.resolve("member").resolve("wal"),
+                    /* maxWals= */ 5,
+                    /* heartbeat= */ Duration.ofMillis(100),
+                    electionTimeout,
+                    /* preVote= */ true,
+                    /* initialTickAdvance= */ true,
+                    /* snapshotCount= */ 10_000,
+                    /* catchupEntries= */ 5000,
+                    /* quotaBytes= */ 2L << 30,
+                    /* diskReserveBytes= */ 0,
+                    /* maxRequestBytes= */ 1536 << 10,
+                    /* watchProgressInterval= */ Duration.ofMinutes(10),
+                    /* leaseCheckpointInterval= */ Duration.ofMinutes(5),
+                    /* flushInterval= */ Duration.ofMillis(100),
+                    /* compactionBatchLimit= */ 10_000,
+                    /* compactionPause= */ Duration.ofMillis(10),
+                    MemberConfig.AutoCompaction.Off.INSTANCE,
+                    new MemberConfig.Reconfiguration(true, 1, managed, ""),
+                    ServerVersion.CURRENT.toString(),
+                    CorruptionCheckSettings.NONE);
             hosts.add(new Host(
                     config,
                     managed ? settings.build() : null,
