@@ -65,19 +65,13 @@ public final class ConsistentIndex {
 
     /** Reads the last applied entry and the membership as of that entry. */
     public static SnapshotMetadata read(Backend.View view) {
-        var entry = entry(get(view, CONSISTENT_INDEX), get(view, TERM));
+        var entry = entry(view.get(Bucket.META, CONSISTENT_INDEX), view.get(Bucket.META, TERM));
         return new SnapshotMetadata(entry.index(), entry.term(), ClusterTable.readMembership(view));
     }
 
     /** Returns true for the record that holds the consistent index (spec FM-68). */
     public static boolean isIndex(Bucket bucket, byte[] key) {
         return bucket == Bucket.META && Arrays.equals(key, CONSISTENT_INDEX);
-    }
-
-    private static byte @Nullable [] get(Backend.View view, byte[] key) {
-        try (var records = view.scan(Bucket.META, key, null)) {
-            return records.next() && Arrays.equals(records.key(), key) ? records.value() : null;
-        }
     }
 
     private static EntryId entry(byte @Nullable [] index, byte @Nullable [] term) {

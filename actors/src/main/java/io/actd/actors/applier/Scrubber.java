@@ -2,8 +2,8 @@ package io.actd.actors.applier;
 
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.environment.Clock;
+import io.actd.persistence.mvcc.HistoryCursor;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.Scrub;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.Behavior;
@@ -38,7 +38,7 @@ final class Scrubber extends AbstractMatchingBehavior<Scrubber.Command> {
     private final TimerScheduler<Command> timers;
     private final MvccStore store;
     private final Clock clock;
-    private @Nullable Scrub scrub;
+    private @Nullable HistoryCursor scrub;
 
     private Scrubber(ActorContext<Command> context, TimerScheduler<Command> timers, MvccStore store, Clock clock) {
         super(context);
@@ -83,7 +83,7 @@ final class Scrubber extends AbstractMatchingBehavior<Scrubber.Command> {
 
     private void scrub() {
         if (scrub == null) {
-            scrub = new Scrub(store);
+            scrub = HistoryCursor.all(store);
             getContext()
                     .getLog()
                     .atInfo()
@@ -91,7 +91,7 @@ final class Scrubber extends AbstractMatchingBehavior<Scrubber.Command> {
                     .log("verifying the store in the background");
         }
         long startNanos = clock.nanoTime();
-        scrub.step(STEP_RECORDS, STEP_BYTES);
+        scrub.verify(STEP_RECORDS, STEP_BYTES);
         var pause = MIN_PAUSE.plusNanos(PAUSE_FACTOR * (clock.nanoTime() - startNanos));
         if (scrub.isFinished()) {
             getContext().getLog().info("verified the checksums of all records in the store");

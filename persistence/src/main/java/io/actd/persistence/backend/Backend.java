@@ -1,6 +1,7 @@
 package io.actd.persistence.backend;
 
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,6 +115,13 @@ public interface Backend extends AutoCloseable {
     interface View extends AutoCloseable {
         /** Like {@link Backend#scan}, as of the creation of the view. */
         Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to);
+
+        /** Like {@link Backend#get}, as of the creation of the view. */
+        default byte @Nullable [] get(Bucket bucket, byte[] key) {
+            try (var records = scan(bucket, key, null)) {
+                return records.next() && Arrays.equals(records.key(), key) ? records.value() : null;
+            }
+        }
 
         @Override
         void close();

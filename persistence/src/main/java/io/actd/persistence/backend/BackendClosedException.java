@@ -5,7 +5,6 @@ package io.actd.persistence.backend;
  * new store.
  */
 public final class BackendClosedException extends IllegalStateException {
-    /** Creates the exception with a fixed message. */
     public BackendClosedException() {
         super("the backend is closed");
     }

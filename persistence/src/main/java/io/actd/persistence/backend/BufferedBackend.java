@@ -21,15 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class BufferedBackend implements AutoCloseable {
     // A read checks `pending`, then `flushing`, then the delegate. A flush reaches the delegate before its buffer is
     // dropped here, so a reader that loads the buffers first and queries the delegate afterwards misses nothing.
-    private static final class Buffers {
-        private final WriteBuffer pending;
-        private final @Nullable Flush flushing;
-
-        Buffers(WriteBuffer pending, @Nullable Flush flushing) {
-            this.pending = pending;
-            this.flushing = flushing;
-        }
-    }
+    private record Buffers(WriteBuffer pending, @Nullable Flush flushing) {}
 
     private static final Set<String> UNHASHED_META = Set.of("consistent_index", "term", "storageVersion");
 
@@ -41,6 +33,11 @@ public final class BufferedBackend implements AutoCloseable {
     public BufferedBackend(Backend delegate, Failpoints failpoints) {
         this.delegate = delegate;
         this.failpoints = failpoints;
+    }
+
+    /** Returns the backend behind the buffer, for its maintenance. Records must be read and written through this object instead. */
+    public Backend stored() {
+        return delegate;
     }
 
     /** Buffers a put. Writer thread only. */
@@ -80,11 +77,6 @@ public final class BufferedBackend implements AutoCloseable {
             if (current == buffers) return merge(current, storedRecords, bucket, from, to);
             storedRecords.close();
         }
-    }
-
-    /** See {@link Backend#readAround}. */
-    public void readAround(byte[] key) {
-        delegate.readAround(key);
     }
 
     /** Passes each key and value of a bucket to {@code action}, in key order. */
@@ -166,35 +158,10 @@ public final class BufferedBackend implements AutoCloseable {
         if (!last.isEmpty() && delegate.stage(last)) buffers = new Buffers(buffers.pending.withoutRevisions(), null);
     }
 
-    /** See {@link Backend#collectBlobs}. Blocking I/O. */
-    public Backend.BlobUsage collectBlobs(boolean thorough, Runnable afterStep) {
-        return delegate.collectBlobs(thorough, afterStep);
-    }
-
     /** Like {@link Backend#describe}, including buffered records, which come after all stored ones. */
     public @Nullable RecordBlock describe(byte[] from, byte[] to) {
         var stored = delegate.describe(from, to);
         return stored != null ? stored : RecordBlock.read(scan(Bucket.KEY, from, to));
-    }
-
-    /** See {@link Backend#loadPointers}. Blocking I/O. */
-    public boolean loadPointers() {
-        return delegate.loadPointers();
-    }
-
-    /** See {@link Backend#heapBytes}. */
-    public long pointerBytes() {
-        return delegate.heapBytes();
-    }
-
-    /** See {@link Backend#checkpointTarget}. */
-    public Backend.@Nullable CheckpointTarget checkpointTarget() {
-        return delegate.checkpointTarget();
-    }
-
-    /** See {@link Backend#reclaim}. Blocking I/O. */
-    public void reclaim(Bucket bucket, byte[] from, byte[] to) {
-        delegate.reclaim(bucket, from, to);
     }
 
     /**

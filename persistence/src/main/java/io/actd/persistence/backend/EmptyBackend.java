@@ -1,7 +1,5 @@
 package io.actd.persistence.backend;
 
-import java.util.Arrays;
-import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /** An empty, read-only backend for a write buffer that is never flushed. */
@@ -13,8 +11,7 @@ public final class EmptyBackend implements Backend, Backend.View {
 
     @Override
     public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
-        return new MapCursor<byte[]>(
-                new ConcurrentSkipListMap<>(Arrays::compareUnsigned), from, to, row -> row, () -> {});
+        return new AppendOnlyRecords().cursor(from, to);
     }
 
     @Override

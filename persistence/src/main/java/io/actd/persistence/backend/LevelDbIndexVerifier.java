@@ -63,7 +63,7 @@ final class LevelDbIndexVerifier {
 
     private static ByteBuffer read(DiskFile file, long position, int size) throws IOException {
         var bytes = ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
-        while (bytes.hasRemaining() && file.read(bytes, position + bytes.position()) > 0) {}
+        file.readFully(bytes, position);
         return bytes.rewind();
     }
 }

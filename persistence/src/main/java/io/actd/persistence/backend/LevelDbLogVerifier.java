@@ -81,7 +81,7 @@ final class LevelDbLogVerifier {
         long size = file.size();
         for (long start = 0; start < size; start += BLOCK_BYTES) {
             block.clear().limit((int) Math.min(BLOCK_BYTES, size - start));
-            while (block.hasRemaining() && file.read(block, start + block.position()) > 0) {}
+            file.readFully(block, start);
             checkBlock(start, block.flip().limit());
         }
     }

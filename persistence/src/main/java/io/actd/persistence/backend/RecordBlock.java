@@ -214,7 +214,6 @@ public final class RecordBlock {
             return key;
         }
 
-        /** Returns the length of the current value. */
         public int valueBytes() {
             return valueBytes;
         }

@@ -38,7 +38,6 @@ public final class WriteBatch {
         return bytes;
     }
 
-    /** Returns whether there is nothing to write. */
     public boolean isEmpty() {
         return mutations.isEmpty();
     }

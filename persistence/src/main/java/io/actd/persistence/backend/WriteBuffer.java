@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,11 +56,8 @@ final class WriteBuffer {
         void addTo(WriteBatch batch, Bucket bucket) {
             appended.addTo(batch, bucket);
             outOfOrder.forEach((key, value) -> {
-                if (value == DELETED) {
-                    batch.delete(bucket, key);
-                } else {
-                    batch.put(bucket, key, value);
-                }
+                if (value == DELETED) batch.delete(bucket, key);
+                else batch.put(bucket, key, value);
             });
         }
     }
@@ -104,7 +100,7 @@ final class WriteBuffer {
         var value = bufferOf(bucket).get(key);
         if (value != null || bucket != Bucket.KEY) return value;
         for (var records : lazy) {
-            try (var cursor = records.scan(key, Arrays.copyOf(key, key.length + 1))) {
+            try (var cursor = records.scan(key, RecordCodec.successor(key))) {
                 if (cursor.next()) return cursor.value();
             }
         }
@@ -114,8 +110,7 @@ final class WriteBuffer {
     /** Adds a cursor for each non-empty structure, the shadowing one first. */
     void addCursors(List<Backend.Cursor> cursors, Bucket bucket, byte[] from, byte @Nullable [] to) {
         var bufferOf = bufferOf(bucket);
-        if (!bufferOf.outOfOrder.isEmpty())
-            cursors.add(new MapCursor<>(bufferOf.outOfOrder, from, to, Function.identity(), () -> {}));
+        if (!bufferOf.outOfOrder.isEmpty()) cursors.add(new MapCursor(bufferOf.outOfOrder, from, to));
         if (bufferOf.appended.size() > 0) cursors.add(bufferOf.appended.cursor(from, to));
         if (bucket == Bucket.KEY) lazy.forEach(records -> cursors.add(records.scan(from, to)));
     }

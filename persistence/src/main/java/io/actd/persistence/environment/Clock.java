@@ -29,7 +29,6 @@ public interface Clock {
         LockSupport.parkNanos(nanos);
     }
 
-    /** Returns the system clock. */
     static Clock system() {
         return new Clock() {
             @Override

@@ -26,7 +26,7 @@ public interface Disk {
     default byte[] readAll(Path path) throws IOException {
         try (var file = openReadOnly(path)) {
             var bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
-            while (bytes.hasRemaining() && file.read(bytes, bytes.position()) > 0) {}
+            file.readFully(bytes, 0);
             return bytes.array();
         }
     }
@@ -55,6 +55,14 @@ public interface Disk {
          * file.
          */
         int read(ByteBuffer into, long position) throws IOException;
+
+        /** Fills the buffer from {@code position} on. Returns false if the file ends first. */
+        default boolean readFully(ByteBuffer into, long position) throws IOException {
+            for (long start = position - into.position(); into.hasRemaining(); ) {
+                if (read(into, start + into.position()) <= 0) return false;
+            }
+            return true;
+        }
 
         /** Loads the bytes around a position into the operating system's page cache, if that displaces nothing. It is only a hint. */
         default void readAround(long position) throws IOException {}

@@ -25,7 +25,6 @@ public final class Failpoints {
     private final Map<String, Action> armed = new ConcurrentHashMap<>();
     private volatile boolean anyArmed;
 
-    /** Returns whether any failpoint is armed. */
     public boolean isArmed() {
         return anyArmed;
     }

@@ -38,7 +38,6 @@ public final class ProgressReporter {
     private final Consumer<String> output;
     private final long startNanos;
     private long reportedNanos;
-    private long skipped;
     private long done;
 
     /** Starts timing an operation that reports to a log. {@code total} may be an estimate, and is 0 if it is unknown. */
@@ -59,19 +58,13 @@ public final class ProgressReporter {
         this.reportedNanos = startNanos;
     }
 
-    /** Counts work that an earlier attempt has done. It adds to the percentage, but not to the rate. */
-    public void skip(long amount) {
-        skipped += amount;
-        done += amount;
-    }
-
     /** Counts more work as done, and reports if the interval has passed. It is cheap enough to call for each record. */
     public void add(long amount) {
         done += amount;
         long now = clock.nanoTime();
         if (now - reportedNanos < intervalNanos) return;
         reportedNanos = now;
-        output.accept(describe((done - skipped) / ((now - startNanos) / 1e9)));
+        output.accept(describe(done / ((now - startNanos) / 1e9)));
     }
 
     private String describe(double perSecond) {

@@ -14,7 +14,6 @@ public record Incarnation(long id, long sinceMillis, Map<Long, Long> initialDisk
     /** The incarnation of a member that has none yet, or does not report it. */
     public static final Incarnation UNKNOWN = new Incarnation(0, 0, Map.of());
 
-    /** Copies the map. */
     public Incarnation {
         initialDisks = Map.copyOf(initialDisks);
     }

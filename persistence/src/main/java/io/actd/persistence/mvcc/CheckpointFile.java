@@ -96,19 +96,12 @@ final class CheckpointFile implements AutoCloseable {
     /** Returns a frame, positioned at its type, or null if it is not intact. */
     private @Nullable ByteBuffer read(long at) throws IOException {
         var header = ByteBuffer.allocate(HEADER_BYTES);
-        int length = readFully(header, at) ? header.getInt(0) : 0;
+        int length = file.readFully(header, at) ? header.getInt(0) : 0;
         if (length < PREFIX_BYTES || length > MAX_FRAME_BYTES) return null;
         var frame = ByteBuffer.allocate(length);
-        if (!readFully(frame, at + HEADER_BYTES) || Checksum.of(frame.array()) != header.getInt(Integer.BYTES))
+        if (!file.readFully(frame, at + HEADER_BYTES) || Checksum.of(frame.array()) != header.getInt(Integer.BYTES))
             return null;
         return frame.flip().getLong() == at ? frame : null;
-    }
-
-    private boolean readFully(ByteBuffer bytes, long at) throws IOException {
-        while (bytes.hasRemaining()) {
-            if (file.read(bytes, at + bytes.position()) < 0) return false;
-        }
-        return true;
     }
 
     /** Drops whatever an interrupted save has left after this offset. */

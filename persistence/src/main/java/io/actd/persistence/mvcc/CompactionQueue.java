@@ -5,7 +5,6 @@ import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.mvcc.MvccStore.HashResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -52,10 +51,8 @@ final class CompactionQueue {
     }
 
     private long flushedScheduledRevision() {
-        try (var view = backend.flushedView();
-                var records = view.scan(Bucket.META, SCHEDULED, null)) {
-            boolean found = records.next() && Arrays.equals(records.key(), SCHEDULED);
-            return StoreLoader.decodeRevision(found ? records.value() : null);
+        try (var view = backend.flushedView()) {
+            return StoreLoader.decodeRevision(view.get(Bucket.META, SCHEDULED));
         }
     }
 

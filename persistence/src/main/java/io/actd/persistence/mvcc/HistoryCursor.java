@@ -7,7 +7,7 @@ import java.io.UncheckedIOException;
  * Scans the records between two points of the history, oldest first, in bounded steps. Watches and scrubs
  * read the history this way. It holds no resources between steps. Not thread-safe.
  */
-final class HistoryCursor {
+public final class HistoryCursor {
     /** Other reads, or flushes, may wait for the thread of a step, so one over large values ends early. */
     private static final long MAX_STEP_BYTES = 16 << 20;
 
@@ -16,17 +16,28 @@ final class HistoryCursor {
         boolean visit(byte[] recordKey, byte[] record);
     }
 
+    private final MvccStore store;
     private final ReadRevision end;
     private ReadRevision position;
 
-    HistoryCursor(ReadRevision from, ReadRevision to) {
+    HistoryCursor(MvccStore store, ReadRevision from, ReadRevision to) {
+        this.store = store;
         this.position = from;
         this.end = to;
     }
 
-    /** Returns a cursor over all revisions up to and including this one. */
-    static HistoryCursor upTo(long revision) {
-        return new HistoryCursor(ReadRevision.before(0), ReadRevision.before(revision + 1));
+    /** Returns a cursor over the records that the store has now. */
+    public static HistoryCursor all(MvccStore store) {
+        return new HistoryCursor(store, ReadRevision.before(0), ReadRevision.before(store.revision() + 1));
+    }
+
+    /**
+     * Reads the next records, up to the one that reaches {@code maxBytes}, so that the backend verifies their checksums. Blocking I/O.
+     *
+     * @throws UncheckedIOException if one cannot be read, or is damaged, which the store also {@linkplain MvccStore#setDamageListener reports}
+     */
+    public void verify(int maxRecords, long maxBytes) {
+        step(maxRecords, maxBytes, (recordKey, record) -> true);
     }
 
     /** Returns the point up to which all records are visited. */
@@ -34,12 +45,13 @@ final class HistoryCursor {
         return position;
     }
 
-    boolean isFinished() {
+    /** Returns whether all records are visited. */
+    public boolean isFinished() {
         return !position.isBefore(end);
     }
 
     /** Visits at most {@code maxRecords} records, up to the one that reaches {@code maxBytes}. Blocking I/O. */
-    void step(MvccStore store, int maxRecords, long maxBytes, Visitor visitor) {
+    void step(int maxRecords, long maxBytes, Visitor visitor) {
         if (isFinished()) return;
         long leftBytes = Math.min(maxBytes, MAX_STEP_BYTES);
         try (var records = store.backend.scan(Bucket.KEY, position.recordKey(), end.recordKey())) {

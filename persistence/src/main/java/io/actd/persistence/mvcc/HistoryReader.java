@@ -79,10 +79,10 @@ public final class HistoryReader implements AutoCloseable {
      * @param size returns the bytes that an event counts, or 0 to leave it out
      */
     public Page read(Span span, ToLongFunction<Event> size, long maxBytes) {
-        var cursor = txn.validated(new HistoryCursor(span.from, span.to));
+        var cursor = txn.validated(new HistoryCursor(txn.store, span.from, span.to));
         var changes = new ArrayList<Change>();
         var leftBytes = new long[] {maxBytes};
-        cursor.step(txn.store, MAX_SCANNED_RECORDS, MAX_SCANNED_BYTES, (recordKey, record) -> {
+        cursor.step(MAX_SCANNED_RECORDS, MAX_SCANNED_BYTES, (recordKey, record) -> {
             var event = KeyValueDecoder.event(recordKey, KeyValueDecoder.parse(record));
             // --bump-revision leaves a placeholder record without a key.
             long bytes = event.getKv().getKey().isEmpty() ? 0 : size.applyAsLong(event);
@@ -101,8 +101,8 @@ public final class HistoryReader implements AutoCloseable {
      */
     public Span locate(long revision, KeyRange range) {
         var whole = Span.of(revision, revision);
-        var tail = new HistoryCursor(new ReadRevision(revision, MAX_SCANNED_RECORDS), whole.to);
-        if (!range.isSingle()) tail.step(txn.store, 0, 0, (recordKey, record) -> false);
+        var tail = new HistoryCursor(txn.store, new ReadRevision(revision, MAX_SCANNED_RECORDS), whole.to);
+        if (!range.isSingle()) tail.step(0, 0, (recordKey, record) -> false);
         if (tail.isFinished()) return whole;
         int first = Integer.MAX_VALUE;
         int last = -1;

@@ -70,7 +70,7 @@ public final class IndexCheckpoint {
         this.store = store;
         this.disk = store.environment.disk();
         this.listeners = loaded.listeners;
-        this.segments = loaded.segments();
+        this.segments = loaded.segments;
         this.savedCost = writtenCost() - cost(loaded.replayed());
         this.earliestNanos = store.environment.clock().nanoTime();
     }
@@ -107,7 +107,7 @@ public final class IndexCheckpoint {
     /** Returns how long to wait until {@link #step} has work, in nanoseconds, or -1 if it has none before the next flush. */
     public long delayNanos() {
         if (saving != null) return 0;
-        var target = store.backend.checkpointTarget();
+        var target = store.backend.stored().checkpointTarget();
         if (target == null || flushedRevision(target) <= revision()) return -1;
         // The loader does not know all records that an interrupted compaction has left, so a checkpoint would not count
         // them.
@@ -143,7 +143,7 @@ public final class IndexCheckpoint {
     }
 
     private void work(long minRevision) {
-        var target = Objects.requireNonNull(store.backend.checkpointTarget());
+        var target = Objects.requireNonNull(store.backend.stored().checkpointTarget());
         var clock = store.environment.clock();
         var save = saving != null ? saving : new Save(Math.max(minRevision, flushedRevision(target)));
         saving = null;
@@ -282,7 +282,7 @@ public final class IndexCheckpoint {
             // A crash may lose the next change, and only the record still has the version and the lease of this one.
             var recordKey = RevisionKeys.put(main, sub);
             readBytes += Math.max(history.recordBytes(at), PAGE_BYTES);
-            return KeyChange.of(recordKey, Objects.requireNonNull(store.backend.get(Bucket.KEY, recordKey)));
+            return KeyValueDecoder.change(recordKey, Objects.requireNonNull(store.backend.get(Bucket.KEY, recordKey)));
         }
     }
 }

@@ -24,7 +24,7 @@ public record IndexedKey(KeyValue keyValue, int sub, int recordBytes) {
     }
 
     private static long version(KeyHistory history, int at) {
-        return history.version() - (history.size() - 1 - at);
+        return history.version - (history.size() - 1 - at);
     }
 
     /** Returns the put at a position of a key's history. Reads its record unless it {@link #isInIndex}. The array is retained. */
@@ -33,7 +33,7 @@ public record IndexedKey(KeyValue keyValue, int sub, int recordBytes) {
                 .setKey(UnsafeByteOperations.unsafeWrap(key))
                 .setModRevision(history.main(at));
         if (isInIndex(history, at)) {
-            keyValue.setCreateRevision(history.createRevision()).setVersion(version(history, at));
+            keyValue.setCreateRevision(history.createRevision).setVersion(version(history, at));
         } else {
             var selection = new RangeSelection();
             selection.add(history, at);

@@ -20,20 +20,6 @@ record KeyChange(
         byte[] key, long main, int sub, int recordBytes, int liveBytes, long createRevision, long version, long lease) {
     private static final byte[] NO_KEY = {};
 
-    /** Decodes a record of bucket {@code key}. */
-    static KeyChange of(byte[] recordKey, byte[] record) {
-        var metadata = KeyValueDecoder.metadata(record);
-        return new KeyChange(
-                metadata.key(),
-                RevisionKeys.main(recordKey),
-                RevisionKeys.sub(recordKey),
-                RevisionKeys.isTombstone(recordKey) ? 0 : record.length,
-                metadata.key().length + metadata.valueBytes(),
-                metadata.createRevision(),
-                metadata.version(),
-                metadata.lease());
-    }
-
     /** Returns a history with this change. It is null for a deletion whose put is compacted. */
     @Nullable
     KeyHistory applyTo(@Nullable KeyHistory existing) {

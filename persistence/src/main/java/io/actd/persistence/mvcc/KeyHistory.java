@@ -21,6 +21,8 @@ public abstract sealed class KeyHistory {
     static final int MAX_PACKED_BYTES = 70;
 
     final int liveBytes;
+
+    // These describe the newest key-value, and are 0 if the newest change is a tombstone.
     final long createRevision;
     final long version;
     final long lease;
@@ -248,16 +250,6 @@ public abstract sealed class KeyHistory {
     /** Returns whether a change is a delete. */
     public abstract boolean isTombstone(int position);
 
-    /** Returns the create revision of the newest key-value, or 0 if the newest change is a tombstone. */
-    final long createRevision() {
-        return createRevision;
-    }
-
-    /** Returns the version of the newest key-value, or 0 if the newest change is a tombstone. */
-    final long version() {
-        return version;
-    }
-
     /** Returns the length of the key plus that of its newest value, or 0 if the newest change is a tombstone. */
     public final int liveBytes() {
         return liveBytes;
@@ -288,8 +280,8 @@ public abstract sealed class KeyHistory {
 
     /** Returns this history with another put; see {@link KeyValueDecoder#baseBytes}. */
     final KeyHistory put(long main, int sub, int baseBytes, int liveBytes, long lease) {
-        long created = isLive() ? createRevision() : main;
-        long newVersion = version() + 1;
+        long created = isLive() ? createRevision : main;
+        long newVersion = version + 1;
         return append(
                 main,
                 putWord(sub, KeyValueDecoder.recordBytes(baseBytes, created, newVersion)),
@@ -321,8 +313,8 @@ public abstract sealed class KeyHistory {
         putVarint(out, main(0));
         putVarint(out, sub(0));
         putVarint(out, recordBytes(0));
-        putVarint(out, version() << 1 | (lease == 0 ? 0 : 1));
-        putVarint(out, isLive() ? main(0) - createRevision() : main(1) - main(0));
+        putVarint(out, version << 1 | (lease == 0 ? 0 : 1));
+        putVarint(out, isLive() ? main(0) - createRevision : main(1) - main(0));
         putVarint(out, isLive() ? recordBytes(0) - liveBytes() : sub(1));
         if (lease != 0) putVarint(out, lease);
     }
@@ -353,7 +345,7 @@ public abstract sealed class KeyHistory {
 
     /** Returns true if the newest change is a put. */
     public final boolean isLive() {
-        return version() > 0;
+        return version > 0;
     }
 
     /** Returns true if the key existed at {@code revision}. */

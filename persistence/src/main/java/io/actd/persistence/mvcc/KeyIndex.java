@@ -1,7 +1,7 @@
 package io.actd.persistence.mvcc;
 
 import io.actd.persistence.backend.BackendClosedException;
-import java.util.Arrays;
+import io.actd.persistence.backend.RecordCodec;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +66,7 @@ final class KeyIndex {
     /** Returns a live view of the keys in a range. */
     KeySlice slice(KeyRange range) {
         var from = range.key().toByteArray();
-        if (range.isSingle()) return new KeySlice(this, from, Arrays.copyOf(from, from.length + 1));
+        if (range.isSingle()) return new KeySlice(this, from, RecordCodec.successor(from));
         return new KeySlice(this, from, range.isOpen() ? null : range.end().toByteArray());
     }
 
@@ -97,7 +97,7 @@ final class KeyIndex {
     synchronized KeyHistory change(byte[] key, Function<@Nullable KeyHistory, KeyHistory> change) {
         var existing = get(key);
         var next = change.apply(existing);
-        if (existing != null && existing.createRevision() == next.createRevision()) setHistory(key, next);
+        if (existing != null && existing.createRevision == next.createRevision) setHistory(key, next);
         else setRoot(KeyNode.root(root.with(key, next)));
         return next;
     }

@@ -82,8 +82,8 @@ abstract sealed class KeyNode {
                 livenessRevision = Math.max(livenessRevision, lastLivenessChange(history));
                 if (!history.isLive()) continue;
                 live++;
-                first = Math.min(first, history.createRevision());
-                last = Math.max(last, history.createRevision());
+                first = Math.min(first, history.createRevision);
+                last = Math.max(last, history.createRevision);
             }
             var leaf = new Leaf(entries, live, livenessRevision, first, last);
             leaf.include(lastChange, compactableAt);
@@ -91,7 +91,7 @@ abstract sealed class KeyNode {
         }
 
         private static long lastLivenessChange(KeyHistory history) {
-            return history.isLive() ? history.createRevision() : history.lastChange();
+            return history.isLive() ? history.createRevision : history.lastChange();
         }
 
         @Override
@@ -130,19 +130,19 @@ abstract sealed class KeyNode {
         KeyNode with(byte[] key, KeyHistory history) {
             int at = search(key);
             var newEntries = at >= 0 ? entries.replaced(at, key, history) : entries.inserted(~at, key, history);
-            long oldCreateRevision = at >= 0 ? history(at).createRevision() : 0;
+            long oldCreateRevision = at >= 0 ? history(at).createRevision : 0;
             boolean wasBound = oldCreateRevision == minCreateRevision
                     || (oldCreateRevision != 0 && oldCreateRevision == maxCreateRevision);
             // Keys of one transaction share their create revision, so the next key often keeps the bound in place.
-            if (wasBound && (at + 1 == size() || history(at + 1).createRevision() != oldCreateRevision))
+            if (wasBound && (at + 1 == size() || history(at + 1).createRevision != oldCreateRevision))
                 return withAggregates(newEntries);
             boolean isLive = history.isLive();
             var leaf = new Leaf(
                     newEntries,
                     live + (isLive ? 1 : 0) - (oldCreateRevision != 0 ? 1 : 0),
                     Math.max(livenessRevision, lastLivenessChange(history)),
-                    isLive ? Math.min(minCreateRevision, history.createRevision()) : minCreateRevision,
-                    Math.max(maxCreateRevision, history.createRevision()));
+                    isLive ? Math.min(minCreateRevision, history.createRevision) : minCreateRevision,
+                    Math.max(maxCreateRevision, history.createRevision));
             leaf.include(lastChange, compactableAt);
             leaf.include(history.lastChange(), history.compactableAt());
             return leaf;

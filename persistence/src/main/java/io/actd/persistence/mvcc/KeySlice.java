@@ -1,5 +1,6 @@
 package io.actd.persistence.mvcc;
 
+import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.mvcc.KeyNode.Branch;
 import io.actd.persistence.mvcc.KeyNode.Leaf;
 import java.util.Arrays;
@@ -134,7 +135,7 @@ public final class KeySlice {
                 case Leaf leaf -> {
                     int end = to == null ? leaf.size() : leaf.lowerBound(to);
                     for (int i = from == null ? 0 : leaf.lowerBound(from); i < end; i++) {
-                        long created = leaf.history(i).createRevision();
+                        long created = leaf.history(i).createRevision;
                         if (created == 0 || (first ? created >= revision : created <= revision || created >= before)) {
                             continue;
                         }
@@ -229,7 +230,7 @@ public final class KeySlice {
             left = end - first - 1;
             var last = leaf.key(descending ? first : end - 1);
             if (descending) restTo = last;
-            else restFrom = Arrays.copyOf(last, last.length + 1);
+            else restFrom = RecordCodec.successor(last);
             return true;
         }
 

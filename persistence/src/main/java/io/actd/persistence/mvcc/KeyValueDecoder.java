@@ -31,17 +31,8 @@ final class KeyValueDecoder {
         }
     }
 
-    /** Decodes only the key, which is empty for the placeholder record of {@code --bump-revision}. */
-    static byte[] key(byte[] record) {
-        return metadata(record).key;
-    }
-
-    /** The fields of a key-value that loading needs. Never compared. */
-    @SuppressWarnings("ArrayRecordComponent")
-    record Metadata(byte[] key, int valueBytes, long createRevision, long version, long lease) {}
-
-    /** Decodes a key-value without its value. */
-    static Metadata metadata(byte[] record) {
+    /** Decodes a record of bucket {@code key} without its value. */
+    static KeyChange change(byte[] recordKey, byte[] record) {
         var key = NO_KEY;
         int valueBytes = 0;
         long createRevision = 0;
@@ -65,7 +56,16 @@ final class KeyValueDecoder {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new Metadata(key, valueBytes, createRevision, version, lease);
+        int recordBytes = RevisionKeys.isTombstone(recordKey) ? 0 : record.length;
+        return new KeyChange(
+                key,
+                RevisionKeys.main(recordKey),
+                RevisionKeys.sub(recordKey),
+                recordBytes,
+                key.length + valueBytes,
+                createRevision,
+                version,
+                lease);
     }
 
     /** Returns the size of a record without its create revision and version, which only the key's history knows. */

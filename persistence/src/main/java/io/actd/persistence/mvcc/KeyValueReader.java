@@ -102,7 +102,8 @@ record KeyValueReader(
             long startNanos = readsAround ? clock.nanoTime() : 0;
             var record = backend.get(Bucket.KEY, key);
             if (record == null) return false;
-            if (readsAround && clock.nanoTime() - startNanos > DISK_READ_NANOS + record.length) backend.readAround(key);
+            if (readsAround && clock.nanoTime() - startNanos > DISK_READ_NANOS + record.length)
+                backend.stored().readAround(key);
             sink.accept(record, miss.position);
         }
         return true;

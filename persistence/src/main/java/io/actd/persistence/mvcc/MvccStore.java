@@ -129,24 +129,23 @@ public final class MvccStore {
         this.records = new KeyValueReader(backend, cache, environment.clock(), this::reportIfDamaged);
         this.compactions = new CompactionQueue(backend);
         this.openReads = new OpenReads(environment.clock());
-        addedRecords.set(loaded.records().records());
-        addedBytes.set(loaded.records().bytes());
+        addedRecords.set(loaded.all.records());
+        addedBytes.set(loaded.all.bytes());
         // Only a defragmentation frees what earlier compactions and crashes have left in blob files.
-        this.reclaimedBytes =
-                -Math.max(0, backend.sizeBytes() - loaded.records().bytes());
+        this.reclaimedBytes = -Math.max(0, backend.sizeBytes() - loaded.all.bytes());
         this.keyCount = index.liveKeys();
         loaded.drainLeases(leaseListener);
         long scheduled = StoreLoader.decodeRevision(backend.get(Bucket.META, CompactionQueue.SCHEDULED));
         long finished = StoreLoader.decodeRevision(backend.get(Bucket.META, CompactionQueue.FINISHED));
         // FM-66; R-9: never below the last accepted compaction.
-        this.revision = Math.max(Math.max(1, loaded.lastMain()), Math.max(scheduled, finished));
+        this.revision = Math.max(Math.max(1, loaded.lastMain), Math.max(scheduled, finished));
         this.compactedRevision = Math.max(scheduled, finished);
         this.loadedCompaction = scheduled;
         this.finishedCompaction = finished;
-        this.loadedFromCheckpoint = !loaded.segments().isEmpty();
+        this.loadedFromCheckpoint = !loaded.segments.isEmpty();
         this.checkpoint = new IndexCheckpoint(this, loaded);
         if (scheduled > finished)
-            compactions.add(new PhysicalCompaction(this, scheduled, finished, false, loaded.compactedRecords()));
+            compactions.add(new PhysicalCompaction(this, scheduled, finished, false, loaded.compacted));
     }
 
     /**
@@ -187,7 +186,7 @@ public final class MvccStore {
 
     /** Estimates the heap used by the key index and the pointers in bytes. That includes the index's capacity to delete every key. */
     public long indexBytes() {
-        return index.heapBytes() + backend.pointerBytes();
+        return index.heapBytes() + backend.stored().heapBytes();
     }
 
     /**
@@ -198,7 +197,6 @@ public final class MvccStore {
         index.release();
     }
 
-    /** Returns whether {@link #releaseIndex} was called. */
     public boolean isIndexReleased() {
         return index.isReleased();
     }
@@ -418,14 +416,14 @@ public final class MvccStore {
         return checkpoint;
     }
 
-    /** Returns whether the load has skipped records, whose checksums only a {@link Scrub} verifies. */
+    /** Returns whether the load has skipped records, whose checksums only a scrub verifies. */
     public boolean isLoadedFromCheckpoint() {
         return loadedFromCheckpoint;
     }
 
     /** See {@link Backend#loadPointers}. Blocking I/O. */
     public boolean loadPointers() {
-        return backend.loadPointers();
+        return backend.stored().loadPointers();
     }
 
     /** Sets the only listener that is told why a read has found the store damaged. It runs on the reader's thread, and must not block. */
@@ -609,18 +607,18 @@ public final class MvccStore {
             pause.accept(environment.clock().nanoTime() - startNanos.get());
             startNanos.set(environment.clock().nanoTime());
         };
-        var blobs = backend.collectBlobs(thorough, afterStep);
+        var blobs = backend.stored().collectBlobs(thorough, afterStep);
         toleratedBytes = thorough ? 0 : blobs.garbageBytes();
         long end = revision + 1;
         long step = Math.max(1, end / Math.max(1, (sizeBytes() - blobs.sizeBytes()) / RECLAIM_CHUNK_BYTES));
         var progress = environment.startProgress("defragmenting the database", Unit.REVISIONS, end);
         for (long from = 0; from < end; from += step) {
-            backend.reclaim(Bucket.KEY, RevisionKeys.start(from), RevisionKeys.start(from + step));
+            backend.stored().reclaim(Bucket.KEY, RevisionKeys.start(from), RevisionKeys.start(from + step));
             progress.add(step);
             afterStep.run();
         }
         for (var bucket : EnumSet.complementOf(EnumSet.of(Bucket.KEY))) {
-            backend.reclaim(bucket, new byte[0], AFTER_ALL_KEYS);
+            backend.stored().reclaim(bucket, new byte[0], AFTER_ALL_KEYS);
             afterStep.run();
         }
     }

@@ -40,7 +40,6 @@ public final class PackedKeyMap {
     private byte[] lastKey = LOWEST;
     private int lastStart;
 
-    /** Returns the number of entries. */
     public long size() {
         return size;
     }

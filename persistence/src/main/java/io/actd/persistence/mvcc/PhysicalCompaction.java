@@ -48,7 +48,6 @@ public final class PhysicalCompaction {
         this.acceptedNanos = store.environment.clock().nanoTime();
     }
 
-    /** Returns the compacted revision. */
     public long revision() {
         return revision;
     }

@@ -51,7 +51,7 @@ public final class ReceivedChanges implements AutoCloseable {
 
     private static @Nullable KeyChange decode(byte[] recordKey, byte[] record) {
         try {
-            return KeyChange.of(recordKey, record);
+            return KeyValueDecoder.change(recordKey, record);
         } catch (UncheckedIOException malformed) {
             return null;
         }
@@ -87,7 +87,7 @@ public final class ReceivedChanges implements AutoCloseable {
 
     /** Passes on the changes of a store in revision order, and deletes their file. Returns false if there is no usable file. */
     static boolean drain(Disk disk, BufferedBackend store, Consumer<KeyChange> changes) {
-        var target = store.checkpointTarget();
+        var target = store.stored().checkpointTarget();
         if (target == null || !disk.exists(target.directory().resolve(NAME))) return false;
         var path = target.directory().resolve(NAME);
         try {

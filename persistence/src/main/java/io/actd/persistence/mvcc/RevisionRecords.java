@@ -26,7 +26,7 @@ public final class RevisionRecords {
 
     /** Returns the user's key in the value of a record, which is empty for the placeholder of {@link #bumpRevision}. */
     public static byte[] userKey(byte[] value) {
-        return KeyValueDecoder.key(value);
+        return KeyValueDecoder.change(RevisionKeys.start(0), value).key();
     }
 
     /**
@@ -58,7 +58,7 @@ public final class RevisionRecords {
     /** Returns whether the other methods can decode a record of bucket {@code key}. */
     public static boolean isValid(byte[] key, byte[] value) {
         try {
-            KeyValueDecoder.metadata(value);
+            userKey(value);
             return RevisionKeys.isValid(key);
         } catch (UncheckedIOException malformed) {
             return false;

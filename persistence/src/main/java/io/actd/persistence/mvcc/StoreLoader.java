@@ -22,11 +22,17 @@ final class StoreLoader {
     // The lease of each live key that has one.
     private final PackedKeyMap leases = new PackedKeyMap();
     final List<WriteListener> listeners;
-    private List<Segment> segments = List.of();
+
+    /** The segments of the checkpoint that was used, or an empty list. */
+    List<Segment> segments = List.of();
+    /** The main revision of the newest record. */
+    long lastMain;
+
+    RecordCount all = RecordCount.NONE;
+    /** The records at or below the compacted revision. */
+    RecordCount compacted = RecordCount.NONE;
+
     private long compactedRevision = -1;
-    private long lastMain;
-    private RecordCount all = RecordCount.NONE;
-    private RecordCount compacted = RecordCount.NONE;
     private RecordCount restored = RecordCount.NONE;
 
     /**
@@ -61,7 +67,7 @@ final class StoreLoader {
     }
 
     private void restoreCheckpoint(BufferedBackend backend, Environment environment) {
-        var target = backend.checkpointTarget();
+        var target = backend.stored().checkpointTarget();
         if (target == null) return;
         var path = target.directory().resolve(IndexCheckpoint.NAME);
         var disk = environment.disk();
@@ -126,7 +132,7 @@ final class StoreLoader {
 
     /** Adds the next record. */
     void add(byte[] recordKey, byte[] record) {
-        add(KeyChange.of(recordKey, record), (long) recordKey.length + record.length);
+        add(KeyValueDecoder.change(recordKey, record), (long) recordKey.length + record.length);
     }
 
     private void add(KeyChange change, long storedBytes) {
@@ -153,24 +159,6 @@ final class StoreLoader {
     KeyIndex index() {
         listeners.forEach(WriteListener::onCommit);
         return index.build();
-    }
-
-    long lastMain() {
-        return lastMain;
-    }
-
-    /** Returns the segments of the checkpoint that was used, or an empty list. */
-    List<Segment> segments() {
-        return segments;
-    }
-
-    RecordCount records() {
-        return all;
-    }
-
-    /** Returns the records at or below the compacted revision. */
-    RecordCount compactedRecords() {
-        return compacted;
     }
 
     /** Returns the records that were read from the store. */

@@ -91,12 +91,12 @@ public final class WriteTxn {
         int liveBytes = key.size() + value.size();
         var history = store.index.put(
                 indexKey, main, sub, KeyValueDecoder.baseBytes(key, value, main, lease), liveBytes, lease);
-        if (history.version() == 1) addedKeys++;
+        if (history.version == 1) addedKeys++;
         var kv = KeyValue.newBuilder()
                 .setKey(key)
-                .setCreateRevision(history.createRevision())
+                .setCreateRevision(history.createRevision)
                 .setModRevision(main)
-                .setVersion(history.version())
+                .setVersion(history.version)
                 .setValue(value)
                 .setLease(lease)
                 .build();

@@ -21,7 +21,6 @@ public final class CorruptWalException extends LogRollbackException {
         this.reason = reason;
     }
 
-    /** Returns the corrupt segment. */
     public Path path() {
         return path;
     }

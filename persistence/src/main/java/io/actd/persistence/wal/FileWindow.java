@@ -40,10 +40,8 @@ final class FileWindow {
         if (from >= windowOffset && from + length <= windowOffset + windowLength) return (int) (from - windowOffset);
         if (length > window.length) window = new byte[length];
         int requested = (int) Math.min(window.length, size - from);
-        var into = ByteBuffer.wrap(window, 0, requested);
-        while (into.hasRemaining()) {
-            if (file.read(into, from + into.position()) < 0) throw new IOException("file became shorter while read");
-        }
+        if (!file.readFully(ByteBuffer.wrap(window, 0, requested), from))
+            throw new IOException("file became shorter while read");
         windowOffset = from;
         windowLength = requested;
         return 0;

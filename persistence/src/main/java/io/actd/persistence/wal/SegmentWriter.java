@@ -1,6 +1,7 @@
 package io.actd.persistence.wal;
 
 import static com.google.protobuf.CodedOutputStream.computeUInt32SizeNoTag;
+import static io.actd.persistence.backend.Varints.putVarint;
 
 import io.actd.persistence.environment.Disk.DiskFile;
 import io.actd.protocol.wal.ConfState;
@@ -98,18 +99,18 @@ final class SegmentWriter {
     void writeEntry(Entry entry) throws IOException {
         prefix.clear();
         prefix.put((byte) 0x08).put(typeOf(entry));
-        varint(prefix.put((byte) 0x10), entry.term());
-        varint(prefix.put((byte) 0x18), entry.index());
+        putVarint(prefix.put((byte) 0x10), entry.term());
+        putVarint(prefix.put((byte) 0x18), entry.index());
         var payload = entry.payload().bytes();
-        if (payload.length > 0) varint(prefix.put((byte) 0x22), payload.length);
+        if (payload.length > 0) putVarint(prefix.put((byte) 0x22), payload.length);
         writeRecord(RecordFrame.ENTRY, prefix.position(), payload);
     }
 
     void writeHardState(HardState hardState) throws IOException {
         prefix.clear();
-        varint(prefix.put((byte) 0x08), hardState.currentTerm());
-        varint(prefix.put((byte) 0x10), hardState.votedFor());
-        varint(prefix.put((byte) 0x18), hardState.commitIndex());
+        putVarint(prefix.put((byte) 0x08), hardState.currentTerm());
+        putVarint(prefix.put((byte) 0x10), hardState.votedFor());
+        putVarint(prefix.put((byte) 0x18), hardState.commitIndex());
         writeRecord(RecordFrame.STATE, prefix.position(), NOTHING);
     }
 
@@ -136,7 +137,7 @@ final class SegmentWriter {
         int value = crc.value();
         int length = 4 + computeUInt32SizeNoTag(value) + computeUInt32SizeNoTag(dataBytes) + dataBytes;
         writeFrameHeader(length, type, value);
-        varint(buffer.put((byte) 0x1a), dataBytes);
+        putVarint(buffer.put((byte) 0x1a), dataBytes);
         put(prefixBytes, prefixLength);
         put(rest, rest.length);
         pad(RecordFrame.padding(length));
@@ -146,7 +147,7 @@ final class SegmentWriter {
         if (buffer.remaining() < MAX_FRAME_HEADER_BYTES) spill();
         buffer.putLong(RecordFrame.word(length));
         buffer.put((byte) 0x08).put((byte) type);
-        varint(buffer.put((byte) 0x10), crcValue & 0xFFFFFFFFL);
+        putVarint(buffer.put((byte) 0x10), crcValue & 0xFFFFFFFFL);
     }
 
     private void put(byte[] bytes, int length) throws IOException {
@@ -170,14 +171,5 @@ final class SegmentWriter {
             case NORMAL -> 0;
             case CONF_CHANGE -> 1;
         };
-    }
-
-    private static void varint(ByteBuffer into, long value) {
-        long rest = value;
-        while ((rest & ~0x7FL) != 0) {
-            into.put((byte) (rest | 0x80));
-            rest >>>= 7;
-        }
-        into.put((byte) rest);
     }
 }

@@ -273,7 +273,7 @@ final class WalOpener {
         disk.syncDirectory(directory.resolveSibling("."));
     }
 
-    static void closeAll(List<Segment> segments) throws IOException {
+    private static void closeAll(List<Segment> segments) throws IOException {
         for (var segment : segments) segment.file().close();
     }
 }

@@ -28,14 +28,4 @@ public record WalOptions(long segmentBytes, int maxWals, WalMetrics metrics, Exe
     long firstSegmentBytes() {
         return Math.min(FIRST_SEGMENT_BYTES, segmentBytes);
     }
-
-    /** Returns a copy that rolls segments over at this size, at least 1024. */
-    public WalOptions withSegmentBytes(long bytes) {
-        return new WalOptions(bytes, maxWals, metrics, background);
-    }
-
-    /** Returns a copy that keeps this many segments, or all for 0. */
-    public WalOptions withMaxWals(int count) {
-        return new WalOptions(segmentBytes, count, metrics, background);
-    }
 }

@@ -15,7 +15,6 @@ import java.util.List;
  * @param entries the consecutive entries after the snapshot, without those that were overwritten
  */
 public record WalRecovery(WalMetadata metadata, HardState hardState, SnapshotMetadata snapshot, List<Entry> entries) {
-    /** Copies the list of entries. */
     public WalRecovery {
         entries = List.copyOf(entries);
     }

@@ -35,15 +35,6 @@ class ProgressReporterTest {
     }
 
     @Test
-    void skippedWork_doesNotCountTowardsTheRate() {
-        var progress = start(Unit.KEYS, 1000);
-        progress.skip(500);
-        clock.advance(Duration.ofSeconds(10));
-        progress.add(100);
-        assertEquals(List.of("loading: 600 keys of 1000 keys, 60 %, 10 keys/s, 40s left"), lines);
-    }
-
-    @Test
     void stalledWorkOrAnExceededTotal_hasNoEstimate() {
         var progress = start(Unit.KEYS, 100);
         clock.advance(Duration.ofSeconds(5));

@@ -11,6 +11,7 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalMetadata;
+import io.actd.persistence.wal.WalMetrics;
 import io.actd.persistence.wal.WalOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +40,7 @@ class DiskIdentityTest {
     }
 
     private void createLog() {
-        var options = WalOptions.DEFAULTS.withSegmentBytes(4096);
+        var options = new WalOptions(4096, 5, WalMetrics.NONE, Runnable::run);
         Wal.create(environment, walDir(), new WalMetadata(1, 77), options).close();
     }
 

@@ -218,8 +218,8 @@ final class IndexCheckpointTest {
         member.store.setDamageListener(reports::add);
 
         assertThrows(UncheckedIOException.class, () -> member.store.get(key(0).key()));
-        var scrub = new Scrub(member.store);
-        assertThrows(UncheckedIOException.class, () -> scrub.step(10, 1000));
+        var scrub = HistoryCursor.all(member.store);
+        assertThrows(UncheckedIOException.class, () -> scrub.verify(10, 1000));
         assertFalse(scrub.isFinished());
         assertEquals(2, reports.size());
         assertTrue(reports.getLast().endsWith("has a wrong checksum"), reports.getLast());

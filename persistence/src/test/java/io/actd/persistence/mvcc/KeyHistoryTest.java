@@ -15,10 +15,10 @@ final class KeyHistoryTest {
     @Test
     void recreatedKey_restartsCreateRevisionAndVersion() {
         assertEquals("2.0 5.0 7.0t 9.3", text(history));
-        assertEquals(9, history.createRevision());
-        assertEquals(1, history.version());
-        assertEquals(2, KeyHistory.created(2, 0, 0, 0, 0).put(5, 0, 0, 0, 0).createRevision());
-        assertEquals(2, KeyHistory.created(2, 0, 0, 0, 0).put(5, 0, 0, 0, 0).version());
+        assertEquals(9, history.createRevision);
+        assertEquals(1, history.version);
+        assertEquals(2, KeyHistory.created(2, 0, 0, 0, 0).put(5, 0, 0, 0, 0).createRevision);
+        assertEquals(2, KeyHistory.created(2, 0, 0, 0, 0).put(5, 0, 0, 0, 0).version);
     }
 
     @Test

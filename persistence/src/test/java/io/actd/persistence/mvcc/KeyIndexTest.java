@@ -150,8 +150,8 @@ class KeyIndexTest {
                     3,
                     now.recordBytes(now.size() - 1),
                     now.liveBytes(),
-                    now.createRevision(),
-                    now.version(),
+                    now.createRevision,
+                    now.version,
                     0));
         }
         var loaded = builder.build();
@@ -176,8 +176,8 @@ class KeyIndexTest {
                 history.main(at),
                 history.sub(at),
                 history.recordBytes(at),
-                history.createRevision(),
-                history.version(),
+                history.createRevision,
+                history.version,
                 history.lease);
     }
 

@@ -226,7 +226,7 @@ final class LargeWriteTest {
             assertEquals(0, store.indexedKeys(ALL, 1));
             for (int i = 1; i < MANY_KEYS; i++) {
                 assertTrue(records.next());
-                assertEquals(key(i, 0), ByteString.copyFrom(KeyValueDecoder.key(records.value())));
+                assertEquals(key(i, 0), ByteString.copyFrom(RevisionRecords.userKey(records.value())));
             }
             assertFalse(records.next());
         }

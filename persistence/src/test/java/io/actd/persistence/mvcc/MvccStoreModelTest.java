@@ -113,7 +113,7 @@ final class MvccStoreModelTest {
                 case 11 -> history();
                 case 12 -> hash();
                 case 13, 14 -> saveCheckpoint.accept(member.store);
-                case 15 -> member.backend.collectBlobs(random.nextBoolean(), () -> {});
+                case 15 -> member.backend.stored().collectBlobs(random.nextBoolean(), () -> {});
                 default -> write();
             }
         }

@@ -149,7 +149,7 @@ final class PagedRangeTest {
             txn.put(ByteString.copyFromUtf8("k" + i), ByteString.copyFrom(new byte[1_000]), 0);
         long revision = txn.commit();
         Objects.requireNonNull(blobs.beginFlush()).run();
-        while (blobs.loadPointers()) {}
+        while (blobs.stored().loadPointers()) {}
         tickNanos = readNanos;
 
         large.optimisticRead(revision)

@@ -3,7 +3,6 @@ package io.actd.persistence.testkit;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.MapCursor;
 import io.actd.persistence.backend.WriteBatch;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -86,7 +85,7 @@ public final class MemoryBackend implements Backend {
     }
 
     private Cursor cursor(Bucket bucket, byte[] from, byte @Nullable [] to, long asOf) {
-        return new MapCursor<>(records(bucket), from, to, v -> counted(valueAt(v, asOf)), this::endView);
+        return new VersionCursor<>(records(bucket), from, to, v -> counted(valueAt(v, asOf)), this::endView);
     }
 
     private static byte @Nullable [] valueAt(@Nullable Version newest, long asOf) {

@@ -92,7 +92,7 @@ class WalCorruptionTest {
     @Test
     @Tag("slow")
     void anyFlippedBit_isFoundOrHarmless() throws IOException { // scenario D15
-        var small = WalOptions.DEFAULTS.withSegmentBytes(1024);
+        var small = new WalOptions(1024, 5, WalMetrics.NONE, Runnable::run);
         var zeros = new Entry(1, 2, Entry.Type.NORMAL, Payload.of(new byte[700])); // holds a whole zero sector
         var conf = new Entry(1, 3, Entry.Type.CONF_CHANGE, Payload.of(new byte[] {8, 0, 16, 0}));
         try (var wal = fixture.create(small)) {

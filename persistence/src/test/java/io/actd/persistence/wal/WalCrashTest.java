@@ -27,8 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class WalCrashTest {
     private static final int SEEDS = Integer.getInteger("actd.seeds", 60);
-    private static final WalOptions OPTIONS =
-            WalOptions.DEFAULTS.withSegmentBytes(4096).withMaxWals(3);
+    private static final WalOptions OPTIONS = new WalOptions(4096, 3, WalMetrics.NONE, Runnable::run);
     /** Substrings of the failpoints that are hit at most once per open. */
     private static final List<String> ONCE_PER_OPEN = List.of("create", "repair", "again");
 

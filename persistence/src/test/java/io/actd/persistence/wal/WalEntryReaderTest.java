@@ -138,7 +138,7 @@ class WalEntryReaderTest {
 
     @Test
     void segmentsRetained_theLastOnesStayReadableAfterASnapshot() throws IOException {
-        try (var wal = fixture.create(SMALL.withMaxWals(5))) {
+        try (var wal = fixture.create(new WalOptions(SMALL.segmentBytes(), 5, WalMetrics.NONE, Runnable::run))) {
             wal.retainSegments();
             for (int i = 1; i <= 100; i++) wal.append(batch(committed(1, i), entry(1, i, 500)));
             wal.append(snapshot(100, 1));

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class WalFixture {
     static final Path DIRECTORY = Path.of("/data/member/wal");
     static final WalMetadata METADATA = new WalMetadata(0x933a6163ed79adfcL, 0x156c5310fedaaf52L);
-    static final WalOptions SMALL = WalOptions.DEFAULTS.withSegmentBytes(8192);
+    static final WalOptions SMALL = new WalOptions(8192, 5, WalMetrics.NONE, Runnable::run);
 
     final SimulatedDisk disk = new SimulatedDisk();
     final Failpoints failpoints = new Failpoints();

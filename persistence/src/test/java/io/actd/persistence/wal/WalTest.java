@@ -49,7 +49,7 @@ class WalTest {
     @ValueSource(ints = {0, 2})
     void copyRestoredOverLaterSegments_endsWhereTheCopyEnds(int maxWals) throws IOException {
         byte[] copy;
-        try (var wal = fixture.create(SMALL.withMaxWals(maxWals))) {
+        try (var wal = fixture.create(new WalOptions(SMALL.segmentBytes(), maxWals, WalMetrics.NONE, Runnable::run))) {
             wal.append(batch(new HardState(1, 0, 1), entry(1, 1, "copied")));
             copy = fixture.content(fixture.segment(0, 0));
             for (long i = 2; i < 9; i++) wal.append(batch(new HardState(1, 0, i), entry(1, i, 5000)));
@@ -228,7 +228,7 @@ class WalTest {
 
     @Test
     void snapshot_coversEntriesAndReleasesSegments() throws IOException { // spec FM-28, FM-29
-        var options = SMALL.withMaxWals(2);
+        var options = new WalOptions(SMALL.segmentBytes(), 2, WalMetrics.NONE, Runnable::run);
         try (var wal = fixture.create(options)) {
             for (int i = 1; i <= 100; i++) {
                 wal.append(batch(new HardState(1, 7, i), entry(1, i, 500)));
@@ -339,7 +339,7 @@ class WalTest {
 
     @Test
     void onlyLargeSyncs_getSparseSegments() {
-        var options = WalOptions.DEFAULTS.withSegmentBytes(2 << 20);
+        var options = new WalOptions(2 << 20, 5, WalMetrics.NONE, Runnable::run);
         var zeroed = new ArrayList<Path>();
         var wal = fixture.create(options);
         fixture.disk.onEveryOperation((operation, path) -> {
@@ -357,7 +357,7 @@ class WalTest {
 
     @Test
     void sparseSegment_getsZerosAheadOfSmallSyncsOnly() {
-        var options = WalOptions.DEFAULTS.withSegmentBytes(2 << 20);
+        var options = new WalOptions(2 << 20, 5, WalMetrics.NONE, Runnable::run);
         var wal = fixture.create(options);
         var writes = new ArrayList<Path>();
         fixture.disk.onEveryOperation((operation, path) -> {
@@ -380,7 +380,7 @@ class WalTest {
     @Test
     void largeSyncsWithLowDiskSpace_stillReserveTheNextSegment() {
         fixture.disk.limitTo(100 << 20);
-        try (var wal = fixture.create(WalOptions.DEFAULTS.withSegmentBytes(2 << 20))) {
+        try (var wal = fixture.create(new WalOptions(2 << 20, 5, WalMetrics.NONE, Runnable::run))) {
             var operations = new ArrayList<Operation>();
             fixture.disk.onEveryOperation((operation, path) -> operations.add(operation));
             wal.append(batch(null, entry(1, 1, 1 << 20)));

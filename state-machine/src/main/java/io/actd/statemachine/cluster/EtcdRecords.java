@@ -19,12 +19,9 @@ public final class EtcdRecords {
      */
     public static byte[] value(Backend.View store, Bucket bucket, byte[] key, byte[] value) {
         if (!isVersion(bucket, key)) return value;
-        try (var records = store.scan(Bucket.CLUSTER, ClusterTable.DOWNGRADE, null)) {
-            if (records.next() && Arrays.equals(records.key(), ClusterTable.DOWNGRADE)) {
-                var downgrade = MemberJson.downgrade(records.value());
-                if (downgrade.getEnabled()) return RecordCodec.utf8(downgrade.getTargetVersion());
-            }
-        }
+        var stored = store.get(Bucket.CLUSTER, ClusterTable.DOWNGRADE);
+        var downgrade = stored == null ? null : MemberJson.downgrade(stored);
+        if (downgrade != null && downgrade.getEnabled()) return RecordCodec.utf8(downgrade.getTargetVersion());
         return RecordCodec.utf8(ServerVersion.parse(RecordCodec.text(value)).toEtcdVersion());
     }
 

@@ -19,6 +19,7 @@ import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalBatch;
 import io.actd.persistence.wal.WalMetadata;
+import io.actd.persistence.wal.WalMetrics;
 import io.actd.persistence.wal.WalOptions;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
@@ -46,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoreDirectoriesTest {
     private static final Path WAL = Path.of("/data/member/wal");
     private static final Path SNAP = Path.of("/data/member/snap");
-    private static final WalOptions OPTIONS = WalOptions.DEFAULTS.withSegmentBytes(4096);
+    private static final WalOptions OPTIONS = new WalOptions(4096, 5, WalMetrics.NONE, Runnable::run);
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private final Failpoints failpoints = new Failpoints();

@@ -9,6 +9,7 @@ import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalBatch;
 import io.actd.persistence.wal.WalMetadata;
+import io.actd.persistence.wal.WalMetrics;
 import io.actd.persistence.wal.WalOptions;
 import io.actd.persistence.wal.WalRecovery;
 import io.actd.raft.Entry;
@@ -71,7 +72,7 @@ public final class WalCorruptionCheck {
      * @param bytes the approximate length of the segment
      */
     public WalCorruptionCheck(long seed, int bytes) {
-        options = WalOptions.DEFAULTS.withSegmentBytes(bytes + LAST_BATCH_RESERVE_BYTES);
+        options = new WalOptions(bytes + LAST_BATCH_RESERVE_BYTES, 5, WalMetrics.NONE, Runnable::run);
         var random = new SplittableRandom(seed);
         var disk = new SimulatedDisk();
         try (var wal = Wal.create(environment(disk), DIRECTORY, new WalMetadata(SELF, SELF), options)) {

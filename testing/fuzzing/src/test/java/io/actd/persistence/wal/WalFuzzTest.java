@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class WalFuzzTest extends FuzzTarget {
     private static final Path DIRECTORY = Path.of("/data/wal");
     private static final Path SEGMENT = DIRECTORY.resolve(SegmentName.FIRST.toString());
-    private static final WalOptions OPTIONS = WalOptions.DEFAULTS.withSegmentBytes(1024);
+    private static final WalOptions OPTIONS = new WalOptions(1024, 5, WalMetrics.NONE, Runnable::run);
     private static final WalMetadata OWNER = new WalMetadata(1, 2);
     private static final HardState STATE = new HardState(2, 1, 2);
     private static final List<Entry> ENTRIES = LongStream.rangeClosed(1, 4)
