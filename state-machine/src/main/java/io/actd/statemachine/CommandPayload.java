@@ -51,7 +51,6 @@ public final class CommandPayload implements Payload {
                 .setAuthRevision(AuthInfo.MEMBER.authRevision());
     }
 
-    /** Encodes a request. */
     public static CommandPayload of(InternalRaftRequest request) {
         return new CommandPayload(request.toByteArray(), request);
     }

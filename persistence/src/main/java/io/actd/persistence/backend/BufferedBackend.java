@@ -21,7 +21,15 @@ import org.jspecify.annotations.Nullable;
 public final class BufferedBackend implements AutoCloseable {
     // A read checks `pending`, then `flushing`, then the delegate. A flush reaches the delegate before its buffer is
     // dropped here, so a reader that loads the buffers first and queries the delegate afterwards misses nothing.
-    private record Buffers(WriteBuffer pending, @Nullable Flush flushing) {}
+    private static final class Buffers {
+        private final WriteBuffer pending;
+        private final @Nullable Flush flushing;
+
+        Buffers(WriteBuffer pending, @Nullable Flush flushing) {
+            this.pending = pending;
+            this.flushing = flushing;
+        }
+    }
 
     private static final Set<String> UNHASHED_META = Set.of("consistent_index", "term", "storageVersion");
 

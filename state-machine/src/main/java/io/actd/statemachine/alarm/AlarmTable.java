@@ -109,7 +109,6 @@ public final class AlarmTable {
         active = List.copyOf(alarms);
     }
 
-    /** Returns the table of a state. */
     public static AlarmTable of(State state) {
         return state.table(AlarmTable.class);
     }

@@ -7,6 +7,7 @@ import io.actd.protocol.api.AuthDisableRequest;
 import io.actd.protocol.api.AuthDisableResponse;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthEnableResponse;
+import io.actd.raft.Effect;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
@@ -25,6 +26,12 @@ public interface AuthCommand extends Command {
     @Override
     default void authorize(Permissions caller, State state) {
         caller.requireRoot();
+    }
+
+    /** Assumes that the command adds a user, a role, a granted role or a permission. One that adds nothing is accepted when memory is full. */
+    @Override
+    default Cost cost(State state) {
+        return Cost.ofAuth(AuthState.heapBytes(request(), 1));
     }
 
     /** Enables authentication, once a root user can manage it. */

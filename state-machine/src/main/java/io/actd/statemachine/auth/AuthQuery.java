@@ -29,6 +29,11 @@ public interface AuthQuery extends Query {
     @Override
     default void validate(RequestLimits limits) {}
 
+    @Override
+    default void authorize(Permissions caller, State state) {
+        caller.requireRoot();
+    }
+
     /** There may be hundreds of thousands of users, roles or permissions to list. */
     @Override
     default Cost cost(State state) {
@@ -77,11 +82,6 @@ public interface AuthQuery extends Query {
     record UserList(AuthUserListRequest request) implements AuthQuery {
 
         @Override
-        public void authorize(Permissions caller, State state) {
-            caller.requireRoot();
-        }
-
-        @Override
         public Result read(State state, Permissions caller) {
             return Result.of(AuthUserListResponse.newBuilder()
                     .setHeader(state.header())
@@ -114,11 +114,6 @@ public interface AuthQuery extends Query {
 
     /** Lists the names of all roles. */
     record RoleList(AuthRoleListRequest request) implements AuthQuery {
-
-        @Override
-        public void authorize(Permissions caller, State state) {
-            caller.requireRoot();
-        }
 
         @Override
         public Result read(State state, Permissions caller) {

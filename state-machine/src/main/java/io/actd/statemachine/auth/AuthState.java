@@ -231,7 +231,6 @@ public final class AuthState {
         return ranges;
     }
 
-    /** Returns the users and roles of a state. */
     public static AuthState of(State state) {
         return state.table(AuthTable.class).current();
     }

@@ -11,18 +11,12 @@ import org.jspecify.annotations.Nullable;
  * The union of several permissions' ranges, as ascending intervals that neither overlap nor touch. Every covered range
  * therefore lies within a single interval, which a binary search finds. Immutable.
  */
-final class KeyRanges {
+record KeyRanges(List<Interval> intervals) {
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
 
     /** {@code end} is exclusive, and null for no upper bound. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Interval(byte[] start, byte @Nullable [] end) {}
-
-    private final Interval[] intervals;
-
-    private KeyRanges(Interval[] intervals) {
-        this.intervals = intervals;
-    }
+    record Interval(byte[] start, byte @Nullable [] end) {}
 
     static KeyRanges of(List<Permission> permissions) {
         var given = new ArrayList<Interval>(permissions.size());
@@ -37,7 +31,7 @@ final class KeyRanges {
                 merged.add(next);
             else if (reaches(next.end, last.end)) merged.set(merged.size() - 1, new Interval(last.start, next.end));
         }
-        return new KeyRanges(merged.toArray(Interval[]::new));
+        return new KeyRanges(List.copyOf(merged));
     }
 
     /** True if these together cover every key of the range, and {@code key} itself even if the range is empty (spec A-16). */
@@ -67,13 +61,13 @@ final class KeyRanges {
 
     private @Nullable Interval lastNotAfter(byte[] key) {
         int low = 0;
-        int high = intervals.length;
+        int high = intervals.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (Arrays.compareUnsigned(intervals[middle].start, key) <= 0) low = middle + 1;
+            if (Arrays.compareUnsigned(intervals.get(middle).start, key) <= 0) low = middle + 1;
             else high = middle;
         }
-        return low == 0 ? null : intervals[low - 1];
+        return low == 0 ? null : intervals.get(low - 1);
     }
 
     /** Returns the exclusive end of a range as in spec K-1 to K-3. For a single key, that is its successor. */

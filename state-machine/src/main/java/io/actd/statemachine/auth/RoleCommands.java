@@ -15,6 +15,7 @@ import io.actd.protocol.api.AuthRoleGrantPermissionResponse;
 import io.actd.protocol.api.AuthRoleRevokePermissionRequest;
 import io.actd.protocol.api.AuthRoleRevokePermissionResponse;
 import io.actd.protocol.auth.Role;
+import io.actd.raft.Effect;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import java.util.Comparator;
@@ -27,11 +28,6 @@ public final class RoleCommands {
 
     /** Creates a role without permissions. */
     public record Add(AuthRoleAddRequest request) implements AuthCommand {
-
-        @Override
-        public Cost cost(State state) {
-            return Cost.ofAuth(AuthState.heapBytes(request, 1));
-        }
 
         @Override
         public Effect evaluate(State state, Permissions caller) {
@@ -68,11 +64,6 @@ public final class RoleCommands {
 
     /** Spec A-13. */
     public record GrantPermission(AuthRoleGrantPermissionRequest request) implements AuthCommand {
-
-        @Override
-        public Cost cost(State state) {
-            return Cost.ofAuth(AuthState.heapBytes(request, 1));
-        }
 
         @Override
         public Effect evaluate(State state, Permissions caller) {

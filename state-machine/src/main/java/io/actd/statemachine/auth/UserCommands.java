@@ -16,6 +16,7 @@ import io.actd.protocol.api.AuthUserGrantRoleResponse;
 import io.actd.protocol.api.AuthUserRevokeRoleRequest;
 import io.actd.protocol.api.AuthUserRevokeRoleResponse;
 import io.actd.protocol.auth.User;
+import io.actd.raft.Effect;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import java.util.ArrayList;
@@ -30,11 +31,6 @@ public final class UserCommands {
 
     /** Spec A-6. */
     public record Add(AuthUserAddRequest request) implements AuthCommand {
-
-        @Override
-        public Cost cost(State state) {
-            return Cost.ofAuth(AuthState.heapBytes(request, 1));
-        }
 
         @Override
         public Effect evaluate(State state, Permissions caller) {
@@ -86,11 +82,6 @@ public final class UserCommands {
 
     /** Spec A-9. */
     public record GrantRole(AuthUserGrantRoleRequest request) implements AuthCommand {
-
-        @Override
-        public Cost cost(State state) {
-            return Cost.ofAuth(AuthState.heapBytes(request, 1));
-        }
 
         @Override
         public Effect evaluate(State state, Permissions caller) {

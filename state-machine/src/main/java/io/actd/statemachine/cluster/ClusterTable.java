@@ -284,7 +284,6 @@ public final class ClusterTable {
         membership = membership(changed, registrations);
     }
 
-    /** Returns the table of a state. */
     public static ClusterTable of(State state) {
         return state.table(ClusterTable.class);
     }

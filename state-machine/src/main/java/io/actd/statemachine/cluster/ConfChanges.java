@@ -12,16 +12,11 @@ public final class ConfChanges {
 
     /** Encodes the bootstrap entry of one initial member. No request waits for it. */
     public static byte[] bootstrap(Member member) {
-        return add(0, member);
-    }
-
-    /** Adds a voter, or a learner if {@code member} is one. */
-    public static byte[] add(long requestId, Member member) {
-        return add(requestId, member, 0);
+        return add(0, member, 0);
     }
 
     /**
-     * Like {@link #add(long, Member)}. A learner is rejected at apply time if there are already {@code maxLearners}.
+     * Adds a voter, or a learner if {@code member} is one. A learner is rejected at apply time if there are already {@code maxLearners}.
      */
     public static byte[] add(long requestId, Member member, int maxLearners) {
         boolean learner = member.getIsLearner();

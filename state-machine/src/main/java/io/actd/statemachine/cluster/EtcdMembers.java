@@ -146,7 +146,6 @@ public final class EtcdMembers {
         return table.all();
     }
 
-    /** Returns the voters and learners. */
     public Membership membership() {
         return table.membership();
     }

@@ -15,7 +15,6 @@ public interface Permissions {
     /** Returns whether the caller has all permissions, even if its token is old. */
     boolean isRoot();
 
-    /** Requires the root role. */
     void requireRoot();
 
     /** Requires any authenticated user. */

@@ -24,8 +24,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A Range, Put, DeleteRange or Txn response whose key-values are still in the store. Its size depends only on the request. Every
  * member creates it when it applies a command; only the member whose client waits reads it.
+ *
+ * @param skeleton the response without its key-values, counts and {@code more} flags
+ * @param reads one for each Range, Put and DeleteRange, in the order in which they run; null if its response has no key-values
  */
-public final class DeferredResponse {
+public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable Read> reads) {
     /**
      * Up to this {@link MvccStore.ReadCost cost}, a response is built in memory, on a thread that is shared with other
      * requests.
@@ -88,16 +91,6 @@ public final class DeferredResponse {
         }
     }
 
-    private final MvccStore store;
-    private final Message skeleton;
-    private final List<@Nullable Read> reads;
-
-    private DeferredResponse(MvccStore store, Message skeleton, List<@Nullable Read> reads) {
-        this.store = store;
-        this.skeleton = skeleton;
-        this.reads = reads;
-    }
-
     /**
      * Returns the response to a valid Range, at the store's current revision unless the request names one. Reads no
      * key-values.
@@ -106,8 +99,7 @@ public final class DeferredResponse {
      */
     public static DeferredResponse ofRange(MvccStore store, RangeRequest request, ResponseHeaders headers) {
         store.operations().recordRead(1);
-        var error = store.checkRevision(request.getRevision());
-        if (error != null) throw new RequestException(error);
+        RequestException.throwIfError(store.checkRevision(request.getRevision()));
         long revision = store.revision();
         var skeleton = RangeResponse.newBuilder().setHeader(headers.at(revision));
         return new DeferredResponse(
@@ -132,10 +124,6 @@ public final class DeferredResponse {
             if (read != null) oldest = Math.min(oldest, read.revision().complete());
         }
         return oldest;
-    }
-
-    public List<@Nullable Read> reads() {
-        return reads;
     }
 
     /** Returns whether the response is small enough for {@link #readAll()}. */
@@ -220,10 +208,5 @@ public final class DeferredResponse {
                 ? put.toBuilder().setPrevKv(kvs.getFirst()).build()
                 : ((DeleteRangeResponse) response)
                         .toBuilder().addAllPrevKvs(kvs).build();
-    }
-
-    /** Returns the response without its key-values, counts and {@code more} flags. */
-    public Message skeleton() {
-        return skeleton;
     }
 }

@@ -68,7 +68,6 @@ public final class RangeScan {
                 read.range(), read.revision(), limit, maxBytes, request.getKeysOnly() && !isByValue(request));
     }
 
-    /** Returns the whole result. */
     List<KeyValue> readAll() {
         if (isAsStored(request)) return pages.next(limit(request), Long.MAX_VALUE);
         var keys = next(Long.MAX_VALUE);

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class SnapshotEncoder implements AutoCloseable {
-    /** The default chunk size. */
     public static final int CHUNK_BYTES = 256 << 10;
 
     static final int CHECKSUM_BYTES = Integer.BYTES;

@@ -80,7 +80,7 @@ class ClusterCommandsTest {
     @Test
     void learner_isAddedThenPromoted() { // spec M-3, M-5, M-10, M-12
         var applied =
-                machine.change(ConfChanges.add(50, member(4).setIsLearner(true).build()));
+                machine.change(ConfChanges.add(50, member(4).setIsLearner(true).build(), 0));
         assertEquals(50, applied.requestId());
         var list = StateMachineFixture.ok(MemberListResponse.class, applied);
         assertEquals(0, list.getHeader().getRevision());
@@ -89,7 +89,7 @@ class ClusterCommandsTest {
         assertEquals(
                 EtcdError.TOO_MANY_LEARNERS,
                 errorOf(machine.change(
-                        ConfChanges.add(51, member(5).setIsLearner(true).build()))));
+                        ConfChanges.add(51, member(5).setIsLearner(true).build(), 0))));
         var promoted = machine.change(ConfChanges.promote(52, 4));
         assertEquals(Membership.of(Set.of(1L, 2L, 4L, BIG), Set.of()), promoted.membership());
         assertEquals(List.of("http://m4:2380"), find(4).getPeerURLsList(), "FM-20: nothing else changes");
@@ -102,9 +102,9 @@ class ClusterCommandsTest {
         assertEquals(
                 EtcdError.MEMBER_EXISTS,
                 errorOf(machine.change(
-                        ConfChanges.add(50, member(2).clearPeerURLs().build()))));
+                        ConfChanges.add(50, member(2).clearPeerURLs().build(), 0))));
         var taken = Member.newBuilder().setID(5).addPeerURLs("http://m2:2380").build();
-        var applied = machine.change(ConfChanges.add(51, taken));
+        var applied = machine.change(ConfChanges.add(51, taken, 0));
         assertEquals(EtcdError.PEER_URL_EXISTS, errorOf(applied));
         assertNull(applied.membership());
     }
@@ -131,7 +131,7 @@ class ClusterCommandsTest {
         assertEquals(EtcdError.MEMBER_NOT_FOUND, errorOf(machine.change(ConfChanges.remove(51, BIG))));
         assertEquals(
                 EtcdError.MEMBER_NOT_FOUND,
-                errorOf(machine.change(ConfChanges.add(52, member(BIG).build()))));
+                errorOf(machine.change(ConfChanges.add(52, member(BIG).build(), 0))));
         assertEquals(EtcdError.MEMBER_NOT_FOUND, errorOf(machine.change(ConfChanges.remove(53, 404))));
         machine.reopen();
         assertTrue(machine.state().members().wasRemoved(BIG));
@@ -191,7 +191,7 @@ class ClusterCommandsTest {
 
     @Test
     void membership_survivesARestart() { // spec FM-72
-        machine.change(ConfChanges.add(50, member(4).setIsLearner(true).build()));
+        machine.change(ConfChanges.add(50, member(4).setIsLearner(true).build(), 0));
         var before = machine.state().members().all();
         machine.reopen();
         assertEquals(before, machine.state().members().all());
@@ -201,7 +201,7 @@ class ClusterCommandsTest {
 
     @Test
     void contextNamesAnotherMember_violatesAnInvariant() { // spec FM-20
-        var change = ConfChanges.parse(ConfChanges.add(50, member(4).build())).toBuilder()
+        var change = ConfChanges.parse(ConfChanges.add(50, member(4).build(), 0)).toBuilder()
                 .setNodeId(5)
                 .build();
         assertThrows(Invariant.ViolationError.class, () -> machine.change(change.toByteArray()));

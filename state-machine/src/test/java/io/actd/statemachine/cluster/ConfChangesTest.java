@@ -39,11 +39,11 @@ class ConfChangesTest {
     @Test
     void contexts_matchEtcd() { // spec FM-20
         var added = Member.newBuilder().setID(5).addPeerURLs("http://h:1").build();
-        assertEquals("{\"id\":5,\"peerURLs\":[\"http://h:1\"]}", contextOf(ConfChanges.add(1, added)));
+        assertEquals("{\"id\":5,\"peerURLs\":[\"http://h:1\"]}", contextOf(ConfChanges.add(1, added, 0)));
         assertEquals(
                 "{\"id\":5,\"peerURLs\":[\"http://h:1\"],\"isLearner\":true}",
                 contextOf(
-                        ConfChanges.add(1, added.toBuilder().setIsLearner(true).build())));
+                        ConfChanges.add(1, added.toBuilder().setIsLearner(true).build(), 0)));
         assertEquals("{\"id\":5,\"peerURLs\":null,\"isPromote\":true}", contextOf(ConfChanges.promote(1, 5)));
         assertEquals(
                 "{\"id\":5,\"peerURLs\":[\"http://h:2\"]}", contextOf(ConfChanges.update(1, 5, List.of("http://h:2"))));
@@ -55,7 +55,7 @@ class ConfChangesTest {
         var learner = Member.newBuilder().setID(5).setIsLearner(true).build();
         assertEquals(
                 ConfChange.Type.AddLearnerNode,
-                ConfChanges.parse(ConfChanges.add(77, learner)).getType());
+                ConfChanges.parse(ConfChanges.add(77, learner, 0)).getType());
         var update = ConfChanges.parse(ConfChanges.update(77, BIG, List.of()));
         assertEquals(ConfChange.Type.UpdateNode, update.getType());
         assertEquals(77, update.getId());
