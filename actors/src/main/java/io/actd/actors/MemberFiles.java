@@ -4,18 +4,26 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.environment.Environment;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.wal.Wal;
+import io.actd.persistence.wal.WalBatch;
+import io.actd.persistence.wal.WalMetadata;
 import io.actd.persistence.wal.WalOptions;
 import io.actd.persistence.wal.WalRecovery;
 import io.actd.protocol.ServerVersion;
+import io.actd.raft.Entry;
+import io.actd.raft.HardState;
 import io.actd.raft.LogRollbackException;
+import io.actd.raft.Payload;
 import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.statemachine.range.ResponseHeaders;
 import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Set;
 import java.util.concurrent.Executor;
 
@@ -29,6 +37,8 @@ import java.util.concurrent.Executor;
  * @param storeName the directory of the store in use
  */
 public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirectories stores, String storeName) {
+    private static final long FIRST_TERM = 1;
+
     /**
      * Opens the files, or creates them for a new member; blocking I/O. On failure it closes what it has opened, because
      * the process may retry, and the WAL and the store are locked while they are open.
@@ -47,9 +57,7 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
         }
         boolean restart = Wal.exists(disk, config.walDir());
         var identity = DiskIdentity.of(environment, config.walDir());
-        var wal = restart
-                ? Wal.open(environment, config.walDir(), options)
-                : WalBootstrap.createLog(config, environment, options);
+        var wal = restart ? Wal.open(environment, config.walDir(), options) : createLog(config, environment, options);
         Backend backend = null;
         try {
             if (!restart) identity = identity.withLog(config.clusterId(), environment, config.walDir());
@@ -85,6 +93,23 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
         }
     }
 
+    /**
+     * Durably creates the WAL of a new member. From then on each start is a restart. In a new cluster the WAL holds one committed conf change
+     * per initial member, so that all start from the same entries (spec FM-20, FM-36). A joining member gets all entries from the leader.
+     */
+    private static Wal createLog(MemberConfig config, Environment environment, WalOptions options) {
+        var metadata = new WalMetadata(config.self().getID(), config.clusterId());
+        if (config.start() == MemberConfig.Start.JOIN)
+            return Wal.create(environment, config.walDir(), metadata, options);
+        var entries = new ArrayList<Entry>();
+        for (var member : config.initialMembers()) {
+            var payload = Payload.of(ConfChanges.bootstrap(member));
+            entries.add(new Entry(FIRST_TERM, entries.size() + 1, Entry.Type.CONF_CHANGE, payload));
+        }
+        var initial = new WalBatch(entries, new HardState(FIRST_TERM, 0, entries.size()), null, true);
+        return Wal.create(environment, config.walDir(), metadata, options, initial);
+    }
+
     private static StateMachine load(
             MemberConfig config, MemberDependencies dependencies, Backend store, ResponseHeaders headers) {
         var environment = dependencies.environment();
@@ -105,7 +130,8 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
 
     /** Flushes the applied state, then closes the store and the WAL; blocking I/O. */
     public void close() {
-        state.close();
-        wal.close();
+        try (wal) {
+            state.close();
+        }
     }
 }

@@ -42,6 +42,8 @@ import io.actd.protocol.api.RequestHeader;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.kv.Range;
 import io.actd.statemachine.testkit.Operations;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -342,5 +344,19 @@ class MemberTest {
 
         @Override
         public void introduce(PeerAddress member) {}
+    }
+
+    @Test
+    void lastFlushFails_theWalIsStillUnlocked() throws Exception {
+        flushInterval = Duration.ofHours(1);
+        var running = start(StorageSettings.DEFAULT);
+        ok(put(running.api(), "a", "1"));
+        failpoints.arm("backend-before-flush", name -> {
+            throw new UncheckedIOException(new IOException("No space left on device"));
+        });
+        stop(running);
+        failpoints.disarm("backend-before-flush");
+
+        assertEquals(1, get(start(StorageSettings.DEFAULT).api(), "a").getCount());
     }
 }
