@@ -46,6 +46,7 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
 
     private LeadershipHandover(ActorContext<Command> context, TimerScheduler<Command> timers, MemberFacade member) {
         super(context);
+        context.setLoggerName(LeadershipHandover.class); // otherwise the logger is named after the timer scheduler
         this.timers = timers;
         this.member = member;
         this.commitIndex = member.status().commitIndex();

@@ -57,21 +57,15 @@ public final class Member {
     record RoleChanged(RaftStatus status) implements Command {}
 
     /** This member has published its name and client URLs to the cluster. */
-    enum Published implements Command {
-        INSTANCE
-    }
+    record Published() implements Command {}
 
     /** The initial corruption check has finished. */
     private record StoreChecked(boolean consistent) implements Command {}
 
     /** This member has applied its own removal. */
-    enum Removed implements Command {
-        INSTANCE
-    }
+    record Removed() implements Command {}
 
-    private enum GracePeriodOver implements Command {
-        INSTANCE
-    }
+    private record GracePeriodOver() implements Command {}
 
     /** The actor from {@link MembershipController#beforeStop} has stopped. */
     record StopAllowed(PrepareStop prepare) implements Command {}
@@ -80,9 +74,7 @@ public final class Member {
     record StopPrepared(ActorRef<Done> replyTo) implements Command {}
 
     /** The handover that was started for a {@link Stop} has ended. */
-    enum HandoverEnded implements Command {
-        INSTANCE
-    }
+    record HandoverEnded() implements Command {}
 
     record FilesClosed(@Nullable Throwable failure) implements Command {}
 
@@ -180,10 +172,10 @@ public final class Member {
     private Behavior<Command> running(MemberActors actors, MemberShutdown shutdown) {
         return Behaviors.receive(Command.class)
                 .onMessage(RoleChanged.class, changed -> onRoleChanged(changed.status(), actors))
-                .onMessageEquals(Published.INSTANCE, () -> onPublished(actors))
+                .onMessageEquals(new Published(), () -> onPublished(actors))
                 .onMessage(StoreChecked.class, checked -> onStoreChecked(checked.consistent(), shutdown))
-                .onMessageEquals(Removed.INSTANCE, () -> onRemoved(actors, shutdown))
-                .onMessageEquals(GracePeriodOver.INSTANCE, shutdown::stopActors)
+                .onMessageEquals(new Removed(), () -> onRemoved(actors, shutdown))
+                .onMessageEquals(new GracePeriodOver(), shutdown::stopActors)
                 .onMessage(
                         PrepareStop.class,
                         prepare -> shutdown.onPrepareStop(
@@ -243,7 +235,7 @@ public final class Member {
             log.atWarn().addKeyValue("data-dir", config.dataDir()).log("data-dir used by this member must be removed");
             shutdown.recordRemoval(reason);
         }
-        timers.startSingleTimer(GracePeriodOver.INSTANCE, config.heartbeat().multipliedBy(REMOVAL_GRACE_TICKS));
+        timers.startSingleTimer(new GracePeriodOver(), config.heartbeat().multipliedBy(REMOVAL_GRACE_TICKS));
         return Behaviors.same();
     }
 

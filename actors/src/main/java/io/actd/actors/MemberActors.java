@@ -99,7 +99,7 @@ final class MemberActors {
         var routes = new PeerMessageRouter(facade);
         this.peers = dependencies.network().open(context, identity, routes);
         this.peerList = new PeerListUpdater(
-                config, files.state(), peers, facade.connections(), () -> guardian.tell(Member.Removed.INSTANCE));
+                config, files.state(), peers, facade.connections(), () -> guardian.tell(new Member.Removed()));
         this.watchHub = context.spawn(
                 Supervision.restartOnFailure(
                         WatchHub.create(facade, watchSettings(), metrics), environment.failpoints()),
@@ -170,7 +170,7 @@ final class MemberActors {
 
     private void onPublished() {
         facade.listener().onEvent(new MemberEvent.CaughtUp());
-        guardian.tell(Member.Published.INSTANCE);
+        guardian.tell(new Member.Published());
     }
 
     private WatchSettings watchSettings() {
@@ -284,7 +284,7 @@ final class MemberActors {
 
     /** Notifies the actors that need a leader that it has changed, or that there is none. */
     void onLeaderChanged() {
-        forwarder.tell(LeaderForwarder.LeaderChanged.INSTANCE);
-        publisher.tell(AttributePublisher.LeaderChanged.INSTANCE);
+        forwarder.tell(new LeaderForwarder.LeaderChanged());
+        publisher.tell(new AttributePublisher.LeaderChanged());
     }
 }

@@ -102,9 +102,9 @@ final class MemberShutdown {
     /** Starts a graceful stop. Even a prepared member may lead, if another one that stops has chosen it meanwhile. */
     Behavior<Member.Command> onStop(Member.Stop stop) {
         requesters.add(stop.replyTo());
-        if (!startHandover(Member.HandoverEnded.INSTANCE)) return stopActors();
+        if (!startHandover(new Member.HandoverEnded())) return stopActors();
         return Behaviors.receive(Member.Command.class)
-                .onMessageEquals(Member.HandoverEnded.INSTANCE, this::stopActors)
+                .onMessageEquals(new Member.HandoverEnded(), this::stopActors)
                 .onMessage(Member.Stop.class, this::onRepeatedStop)
                 .onSignal(Terminated.class, this::onChildTerminated)
                 .onSignal(PostStop.class, this::onPostStop)

@@ -49,7 +49,8 @@ class ForceNewClusterTest {
                         .setID(id)
                         .addPeerURLs("http://127.0.0.1:" + id)
                         .setIsLearner(learner)
-                        .build()));
+                        .build(),
+                0));
     }
 
     private ForceNewCluster forced(long self, long committed) {

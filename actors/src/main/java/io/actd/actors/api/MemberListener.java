@@ -11,7 +11,6 @@ import org.slf4j.LoggerFactory;
  */
 @FunctionalInterface
 public interface MemberListener {
-    /** Receives an event that has just happened. */
     void onEvent(MemberEvent event);
 
     /**

@@ -4,7 +4,6 @@ import io.actd.persistence.wal.WalMetrics;
 
 /** Receives a member's measurements; durations are in nanoseconds. Implementations must be thread-safe and cheap. */
 public interface MemberMetrics extends WalMetrics, MemberListener {
-    /** Ignores every measurement. */
     MemberMetrics NONE = new MemberMetrics() {};
 
     /** Counts an event. The methods below exist only for the measurements that are not events. */
@@ -66,7 +65,6 @@ public interface MemberMetrics extends WalMetrics, MemberListener {
     /** Records the time between a heartbeat to a peer and its response. */
     default void roundTrip(long peer, long nanos) {}
 
-    /** Records that a heartbeat was sent late. */
     default void heartbeatLate() {}
 
     /** Records that this member, as leader, promoted a learner. */
@@ -79,7 +77,6 @@ public interface MemberMetrics extends WalMetrics, MemberListener {
      */
     default void learnerNotPromoted(String reason) {}
 
-    /** Returns the metrics for snapshot transfers between members. */
     default SnapshotMetrics snapshots() {
         return SnapshotMetrics.NONE;
     }

@@ -36,7 +36,6 @@ public final class PeerConnections {
         this.idleTimeoutNanos = idleTimeout.toNanos();
     }
 
-    /** Records that a message from this peer has arrived. */
     public void recordMessage(long peer) {
         long now = clock.nanoTime();
         var previous = byPeer.get(peer);
@@ -64,7 +63,6 @@ public final class PeerConnections {
         byPeer.computeIfPresent(peer, (id, known) -> new Activity(silentSince, silentSince, known.disconnects()));
     }
 
-    /** Records the version that this peer has announced. */
     public void recordVersion(long peer, ServerVersion version) {
         versions.put(peer, version);
     }

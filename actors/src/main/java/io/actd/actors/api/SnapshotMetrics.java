@@ -5,7 +5,6 @@ package io.actd.actors.api;
  * must be thread-safe and cheap.
  */
 public interface SnapshotMetrics {
-    /** Ignores every measurement. */
     SnapshotMetrics NONE = new SnapshotMetrics() {};
 
     /** Followed by either {@link #onSendSucceeded} or {@link #onSendFailed}. */

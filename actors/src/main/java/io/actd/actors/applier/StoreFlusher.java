@@ -61,13 +61,9 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     /** The applier has switched to the store in directory {@code name}: closes and deletes the previous one. */
     public record Replaced(StateMachine.LoadedStore previous, String name) implements Command {}
 
-    private enum RemoveBatch implements Command {
-        INSTANCE
-    }
+    private record RemoveBatch() implements Command {}
 
-    private enum SaveCheckpoint implements Command {
-        INSTANCE
-    }
+    private record SaveCheckpoint() implements Command {}
 
     private record Defragmented(@Nullable Throwable failure) implements Command {}
 
@@ -188,9 +184,9 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
 
     private void scheduleCheckpoint() {
         long delayNanos = state.store().checkpoint().delayNanos();
-        if (delayNanos >= 0 && !timers.isTimerActive(SaveCheckpoint.INSTANCE))
+        if (delayNanos >= 0 && !timers.isTimerActive(new SaveCheckpoint()))
             timers.startSingleTimer(
-                    SaveCheckpoint.INSTANCE, Duration.ofNanos(delayNanos).plus(CHECKPOINT_PAUSE));
+                    new SaveCheckpoint(), Duration.ofNanos(delayNanos).plus(CHECKPOINT_PAUSE));
     }
 
     private void onSaveCheckpoint() {
@@ -272,13 +268,13 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         } catch (UncheckedIOException e) {
             // The compaction has reported damage, so that a snapshot replaces the store.
             if (!MvccStore.isDamage(e)) throw e;
-            timers.startSingleTimer(RemoveBatch.INSTANCE, Duration.ofMinutes(1));
+            timers.startSingleTimer(new RemoveBatch(), Duration.ofMinutes(1));
             return;
         }
         if (current.passedRecords() > passedBefore) reportProgress(current, current.passedRecords() - passedBefore);
         metrics.compactedBatch(current.removedRecords() - removedBefore, clock.nanoTime() - startNanos);
         if (!current.isFinished()) {
-            timers.startSingleTimer(RemoveBatch.INSTANCE, pacing.pause());
+            timers.startSingleTimer(new RemoveBatch(), pacing.pause());
         } else {
             getContext()
                     .getLog()

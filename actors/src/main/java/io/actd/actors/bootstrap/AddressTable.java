@@ -94,15 +94,8 @@ final class AddressTable {
         return true;
     }
 
-    void onResponse(String address, ClusterInfoResponse response) {
-        endRequest(address, response, null);
-    }
-
-    void onFailure(String address, String error) {
-        endRequest(address, null, error);
-    }
-
-    private void endRequest(String address, @Nullable ClusterInfoResponse response, @Nullable String error) {
+    /** Records the outcome of a request, which is either a response or an error. */
+    void endRequest(String address, @Nullable ClusterInfoResponse response, @Nullable String error) {
         var entry = Objects.requireNonNull(entries.get(address));
         entry.inFlight = false;
         entry.response = response;

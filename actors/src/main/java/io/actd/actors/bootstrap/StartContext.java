@@ -139,7 +139,7 @@ public final class StartContext {
     }
 
     void onResponse(String address, ClusterInfoResponse response) {
-        addresses.onResponse(address, response);
+        addresses.endRequest(address, response, null);
         if (response.getDialBackErrorsCount() > 0 && !isOwn(response))
             dialBackErrors = " ("
                     + Ascii.truncate(String.join("; ", response.getDialBackErrorsList()), MAX_ERROR_CHARS, "...") + ")";

@@ -60,7 +60,6 @@ public final class StartDriver {
         /** Warms up the process until {@link #serve} is called. The stage completes with the reason if that fails. */
         CompletionStage<String> warmUp();
 
-        /** Starts to serve clients. */
         void serve();
 
         /** Restarts the member, whose data directory now has the {@link MarkerFile#SUPERSEDED}. */

@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 public final class StartProtocol {
     /** A request to one address. That address gets no other request until {@link Responded} or {@link Failed} is reported. */
     public record Query(ClusterInfoRequest request, int bootstrapRound) {
-        /** Returns the address to dial. */
         public String address() {
             return request.getAddress();
         }
@@ -198,7 +197,7 @@ public final class StartProtocol {
                 state.onResponse(query, response);
             }
             case Failed(var query, var connected, var error) -> {
-                context.addresses.onFailure(query.address(), error);
+                context.addresses.endRequest(query.address(), null, error);
                 state.onFailure(query, connected);
             }
         }

@@ -37,9 +37,7 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
     public sealed interface Command {}
 
     /** The leader has changed, or there is none. */
-    public enum LeaderChanged implements Command {
-        INSTANCE
-    }
+    public record LeaderChanged() implements Command {}
 
     private record Published(int attempt, Outcome outcome) implements Command {}
 
@@ -48,9 +46,7 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
     private record VersionSet(ServerVersion version, boolean initial, Outcome outcome) implements Command {}
 
     /** Sent by the timer to retry unfinished work. */
-    private enum Tick implements Command {
-        INSTANCE
-    }
+    private record Tick() implements Command {}
 
     private static final int TICKS_PER_ELECTION_TIMEOUT = 4;
 
@@ -126,7 +122,7 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
     private void scheduleTick() {
         boolean started = notified && member.state().members().version() != null;
         timers.startSingleTimer(
-                Tick.INSTANCE, config.electionTimeout().dividedBy(started ? 1 : TICKS_PER_ELECTION_TIMEOUT));
+                new Tick(), config.electionTimeout().dividedBy(started ? 1 : TICKS_PER_ELECTION_TIMEOUT));
     }
 
     private void advance() {

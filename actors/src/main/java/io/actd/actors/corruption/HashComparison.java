@@ -1,13 +1,13 @@
 package io.actd.actors.corruption;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import io.actd.persistence.identity.MemberIds;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -18,9 +18,7 @@ final class HashComparison {
     sealed interface Verdict {}
 
     /** All known hashes are the same. */
-    enum Equal implements Verdict {
-        INSTANCE
-    }
+    record Equal() implements Verdict {}
 
     /** A majority of the voters has the same hash, and these members have another one. */
     record Corrupt(Set<Long> members) implements Verdict {}
@@ -86,19 +84,18 @@ final class HashComparison {
         return Set.copyOf(Maps.filterKeys(hashes, voters::contains).values()).size() <= 1;
     }
 
-    private OptionalInt majorityHash() {
-        var votes = new HashMap<Integer, Integer>();
-        hashes.forEach((member, hash) -> votes.merge(hash, voters.contains(member) ? 1 : 0, Integer::sum));
-        return votes.entrySet().stream()
-                .filter(vote -> vote.getValue() > voters.size() / 2)
-                .mapToInt(Map.Entry::getKey)
+    private Optional<Integer> majorityHash() {
+        var votes =
+                HashMultiset.create(Maps.filterKeys(hashes, voters::contains).values());
+        return votes.stream()
+                .filter(hash -> votes.count(hash) > voters.size() / 2)
                 .findFirst();
     }
 
     Verdict verdict() {
-        if (Set.copyOf(hashes.values()).size() <= 1) return Equal.INSTANCE;
+        if (Set.copyOf(hashes.values()).size() <= 1) return new Equal();
         var right = majorityHash();
-        if (right.isPresent()) return new Corrupt(membersDifferingFrom(right.getAsInt()));
+        if (right.isPresent()) return new Corrupt(membersDifferingFrom(right.get()));
         var own = hashes.get(self);
         return new Undecided(own == null ? hashes.keySet() : membersDifferingFrom(own));
     }

@@ -79,9 +79,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     public record PeerResponse(LeaderResponse response) implements Command {}
 
     /** The leader has changed, or there is none. */
-    public enum LeaderChanged implements Command {
-        INSTANCE
-    }
+    public record LeaderChanged() implements Command {}
 
     /** This member tried to serve the request locally, but was no longer the leader. */
     private record Retry(PendingRequest request) implements Command {}
@@ -90,13 +88,9 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     private record Respond(LeaderResponse response) implements Command {}
 
     /** Follows the messages that were in the mailbox when a batch began. */
-    private enum Flush implements Command {
-        INSTANCE
-    }
+    private record Flush() implements Command {}
 
-    private enum Tick implements Command {
-        INSTANCE
-    }
+    private record Tick() implements Command {}
 
     /** A batch of this size is small enough to be exempt from the byte limit of a busy channel. */
     private static final int MAX_BATCH = 48;
@@ -201,7 +195,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     // ---- batches
 
     private void enqueue(PeerMessage message) {
-        if (batches.isEmpty()) self.tell(Flush.INSTANCE);
+        if (batches.isEmpty()) self.tell(new Flush());
         batches.computeIfAbsent(message.to(), peer -> new ArrayList<>()).add(message);
     }
 
@@ -235,8 +229,8 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     private long register(PendingRequest call) {
         call.sentTo = 0;
         pending.put(++lastRequestId, call);
-        if (!timers.isTimerActive(Tick.INSTANCE))
-            timers.startTimerWithFixedDelay(Tick.INSTANCE, Duration.ofNanos(resendNanos / 2));
+        if (!timers.isTimerActive(new Tick()))
+            timers.startTimerWithFixedDelay(new Tick(), Duration.ofNanos(resendNanos / 2));
         return lastRequestId;
     }
 
@@ -308,7 +302,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     }
 
     private void onTick() {
-        if (pending.isEmpty()) timers.cancel(Tick.INSTANCE);
+        if (pending.isEmpty()) timers.cancel(new Tick());
         long now = clock.nanoTime();
         for (long id : List.copyOf(pending.keySet())) {
             var call = pending.get(id);

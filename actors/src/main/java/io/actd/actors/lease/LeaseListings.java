@@ -9,11 +9,11 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.api.LeaseLeasesResponse;
 import io.actd.protocol.api.LeaseStatus;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import io.actd.statemachine.lease.LeaseView;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +27,9 @@ public record LeaseListings(ReadApi member) {
 
     /** Heap usage of one lease while it is sorted and listed. */
     private static final long LEASE_BYTES = 96;
+
+    private static final Comparator<Expiry> BY_TIME =
+            Comparator.comparingLong(Expiry::atMillis).thenComparingLong(Expiry::leaseId);
 
     private record Expiry(long leaseId, long atMillis) {}
 
@@ -55,41 +58,29 @@ public record LeaseListings(ReadApi member) {
     void listLeases(@Nullable Collection<TrackedLease> tracked, ResponseCallback callback) {
         if (member.state().leases().count() * LEASE_BYTES > maxBytes()) {
             callback.complete(Outcome.failure(EtcdError.LEASE_LIST_TOO_LARGE));
-        } else if (tracked == null) {
-            submit(
-                    callback,
-                    () -> leases(member.state().leases().all().stream()
-                            .map(lease -> status(lease.leaseId()))
-                            .toList()));
-        } else {
-            var expiries = tracked.stream()
-                    .map(lease -> new Expiry(lease.id, lease.expiresAt))
-                    .toList();
-            submit(
-                    callback,
-                    () -> leases(expiries.stream()
-                            .sorted(Comparator.comparingLong(Expiry::atMillis).thenComparingLong(Expiry::leaseId))
-                            .map(expiry -> status(expiry.leaseId()))
-                            .toList()));
+            return;
         }
+        // The lessor goes on changing its leases, so they are copied on its thread.
+        var expiries = tracked == null
+                ? null
+                : tracked.stream()
+                        .map(lease -> new Expiry(lease.id, lease.expiresAt))
+                        .toList();
+        member.blockingExecutor().execute(() -> callback.complete(list(expiries)));
     }
 
-    private static LeaseStatus status(long leaseId) {
-        return LeaseStatus.newBuilder().setID(leaseId).build();
-    }
-
-    private Outcome leases(List<LeaseStatus> leases) {
-        return Outcome.success(LeaseLeasesResponse.newBuilder()
-                .setHeader(member.header(member.state().store().revision()))
-                .addAllLeases(leases)
-                .build());
+    private Outcome list(@Nullable List<Expiry> expiries) {
+        var ids = expiries == null
+                ? member.state().leases().all().stream().map(LeaseView.LeaseInfo::leaseId)
+                : expiries.stream().sorted(BY_TIME).map(Expiry::leaseId);
+        var response = LeaseLeasesResponse.newBuilder();
+        ids.forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
+        return Outcome.success(
+                response.setHeader(member.header(member.state().store().revision()))
+                        .build());
     }
 
     private long maxBytes() {
         return member.memory().of(MemoryBudgets.Budget.REPLIES).limitBytes() / 2;
-    }
-
-    private void submit(ResponseCallback callback, Supplier<Outcome> build) {
-        member.blockingExecutor().execute(() -> callback.complete(build.get()));
     }
 }

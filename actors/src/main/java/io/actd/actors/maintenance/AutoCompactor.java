@@ -1,5 +1,6 @@
 package io.actd.actors.maintenance;
 
+import com.google.common.collect.Comparators;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberConfig.AutoCompaction;
@@ -12,7 +13,6 @@ import io.actd.protocol.api.InternalRaftRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -32,17 +32,38 @@ public final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.
     /** Messages to this actor. */
     public sealed interface Command {}
 
-    private enum Tick implements Command {
-        INSTANCE
-    }
+    private record Tick() implements Command {}
 
     private record Completed(long revision, Outcome outcome) implements Command {}
 
     private static final Duration FIRST_TICK = Duration.ofSeconds(1);
+    private static final Duration REVISION_INTERVAL = Duration.ofMinutes(5);
+    private static final Duration MAX_PERIOD = Duration.ofHours(1);
+    private static final int TICKS_PER_PERIOD = 10;
+
+    /**
+     * When to compact, and to which revision: the one that the store had {@code retainedTicks} ago, less {@code retainedRevisions}.
+     *
+     * @param periodTicks the ticks between two compactions; a failed one is repeated at the next tick
+     */
+    private record Schedule(String mode, Duration tick, int periodTicks, int retainedTicks, long retainedRevisions) {
+        /** Compacts every min(retention, 1 h). The ticks are rounded up, to keep a little more history rather than less. */
+        static Schedule periodic(Duration retention) {
+            var tick = Comparators.min(retention, MAX_PERIOD).dividedBy(TICKS_PER_PERIOD);
+            int retainedTicks = Math.toIntExact(Math.ceilDiv(retention.toNanos(), tick.toNanos()));
+            return new Schedule("periodic", tick, TICKS_PER_PERIOD, retainedTicks, 0);
+        }
+    }
 
     private final MemberApi member;
     private final Clock clock;
     private final Schedule schedule;
+
+    /** The store's revision at each tick, also while another member leads. Once there are enough, the first is one retention period old. */
+    private final Deque<Long> samples = new ArrayDeque<>();
+
+    private int ticksUntilDue;
+
     /** [volatile] A proposal is in flight. */
     private boolean proposed;
 
@@ -54,19 +75,18 @@ public final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.
     public static Behavior<Command> create(MemberApi member, MemberConfig config, Environment environment) {
         return switch (config.autoCompaction()) {
             case AutoCompaction.Off off -> Behaviors.ignore();
-            case AutoCompaction.Periodic periodic ->
-                compactor(member, environment.clock(), () -> new ByPeriod(periodic.retention()));
-            case AutoCompaction.Revisions revisions ->
-                compactor(member, environment.clock(), () -> new ByRevision(revisions.retention()));
+            case AutoCompaction.Periodic(var retention) ->
+                create(member, environment.clock(), Schedule.periodic(retention));
+            case AutoCompaction.Revisions(long retention) ->
+                create(member, environment.clock(), new Schedule("revision", REVISION_INTERVAL, 1, 0, retention));
         };
     }
 
-    private static Behavior<Command> compactor(MemberApi member, Clock clock, Supplier<Schedule> schedule) {
+    private static Behavior<Command> create(MemberApi member, Clock clock, Schedule schedule) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            var compactor = new AutoCompactor(context, member, clock, schedule.get());
             // The first sample is delayed until the member has started.
-            timers.startTimerWithFixedDelay(Tick.INSTANCE, FIRST_TICK, compactor.schedule.tick());
-            return compactor;
+            timers.startTimerWithFixedDelay(new Tick(), FIRST_TICK, schedule.tick());
+            return new AutoCompactor(context, member, clock, schedule);
         }));
     }
 
@@ -76,6 +96,7 @@ public final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.
         this.member = member;
         this.clock = clock;
         this.schedule = schedule;
+        this.ticksUntilDue = schedule.retainedTicks() + 1; // the first tick is at the start
     }
 
     @Override
@@ -88,9 +109,12 @@ public final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.
     }
 
     private void onTick() {
-        long due = schedule.dueAt(member.state().store().revision());
-        if (due <= 0 || !member.status().isLeader() || proposed) return;
-        if (due == compactedTo) schedule.onCompleted(true);
+        samples.addLast(member.state().store().revision());
+        if (samples.size() > schedule.retainedTicks() + 1) samples.removeFirst();
+        if (ticksUntilDue > 0) ticksUntilDue--;
+        long due = samples.getFirst() - schedule.retainedRevisions();
+        if (ticksUntilDue > 0 || due <= 0 || !member.status().isLeader() || proposed) return;
+        if (due == compactedTo) ticksUntilDue = schedule.periodTicks();
         else propose(due);
     }
 
@@ -114,94 +138,11 @@ public final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.
         boolean done = completed.outcome() instanceof Outcome.Success
                 || completed.outcome().equals(Outcome.failure(EtcdError.COMPACTED));
         if (done) compactedTo = completed.revision();
-        schedule.onCompleted(done);
+        ticksUntilDue = done ? schedule.periodTicks() : 0;
         var log = getContext().getLog();
         (done ? log.atInfo() : log.atWarn())
                 .addKeyValue("revision", completed.revision())
                 .addKeyValue("took", Duration.ofNanos(clock.nanoTime() - proposedAtNanos))
                 .log("{} auto {} compaction", done ? "completed" : "failed", schedule.mode());
-    }
-
-    /** Decides when to compact, and to which revision. */
-    private sealed interface Schedule {
-        /** Time between two calls of {@link #dueAt}. */
-        Duration tick();
-
-        /** The revision to compact to now, 0 or less if none is due. Called at every tick, also while another member leads. */
-        long dueAt(long storeRevision);
-
-        /** Called when the due compaction has completed; {@code done} is true if it succeeded. */
-        void onCompleted(boolean done);
-
-        String mode();
-    }
-
-    /** Keeps a number of revisions; due at every tick. */
-    private record ByRevision(long retention) implements Schedule {
-        private static final Duration INTERVAL = Duration.ofMinutes(5);
-
-        @Override
-        public Duration tick() {
-            return INTERVAL;
-        }
-
-        @Override
-        public long dueAt(long storeRevision) {
-            return storeRevision - retention;
-        }
-
-        @Override
-        public void onCompleted(boolean done) {}
-
-        @Override
-        public String mode() {
-            return "revision";
-        }
-    }
-
-    /** Keeps the revisions of one retention period; due every min(retention, 1 h), and after a failure at the next tick. */
-    private static final class ByPeriod implements Schedule {
-        private static final Duration MAX_PERIOD = Duration.ofHours(1);
-        private static final int TICKS_PER_PERIOD = 10;
-
-        private final Duration tick;
-        /** Ticks in one retention period. */
-        private final int retentionTicks;
-        /** The store's revision at each tick. Once there are enough samples, the first is one retention period old. */
-        private final Deque<Long> samples = new ArrayDeque<>();
-
-        private int ticksUntilDue;
-
-        ByPeriod(Duration retention) {
-            var period = retention.compareTo(MAX_PERIOD) < 0 ? retention : MAX_PERIOD;
-            tick = period.dividedBy(TICKS_PER_PERIOD);
-            // Rounded up, to keep a little more history rather than less.
-            retentionTicks = Math.toIntExact((retention.toNanos() + tick.toNanos() - 1) / tick.toNanos());
-            // The first tick is at the start.
-            ticksUntilDue = retentionTicks + 1;
-        }
-
-        @Override
-        public Duration tick() {
-            return tick;
-        }
-
-        @Override
-        public long dueAt(long storeRevision) {
-            samples.addLast(storeRevision);
-            if (samples.size() > retentionTicks + 1) samples.removeFirst();
-            if (ticksUntilDue > 0) ticksUntilDue--;
-            return ticksUntilDue == 0 ? samples.getFirst() : 0;
-        }
-
-        @Override
-        public void onCompleted(boolean done) {
-            ticksUntilDue = done ? TICKS_PER_PERIOD : 0;
-        }
-
-        @Override
-        public String mode() {
-            return "periodic";
-        }
     }
 }

@@ -46,14 +46,10 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
     /** Messages to this actor. */
     public sealed interface Command {}
 
-    private enum Tick implements Command {
-        INSTANCE
-    }
+    private record Tick() implements Command {}
 
     /** The proposal has completed. If it had no effect, a later tick retries. */
-    private enum AlarmProposed implements Command {
-        INSTANCE
-    }
+    private record AlarmProposed() implements Command {}
 
     /** Short enough that a fast disk writes only a fraction of the default reserve meanwhile. */
     private static final Duration INTERVAL = Duration.ofMillis(200);
@@ -109,7 +105,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
         this.reserveBytes = reserveBytes(config);
         this.quotaBytes = config.quotaBytes();
         this.timers = timers;
-        timers.startSingleTimer(Tick.INSTANCE, INTERVAL);
+        timers.startSingleTimer(new Tick(), INTERVAL);
     }
 
     /**
@@ -155,7 +151,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
                 && heapHasRoom()
                 && quotaHasRoom()
                 && !member.state().alarms().any(AlarmType.NOSPACE);
-        timers.startSingleTimer(Tick.INSTANCE, ample ? LONG_INTERVAL : INTERVAL);
+        timers.startSingleTimer(new Tick(), ample ? LONG_INTERVAL : INTERVAL);
         boolean disksHaveRoom = leastUsable - reserveBytes >= reserveBytes / SPARE_DIVISOR;
         if (member.isReplica()) {
             report(findShortage(leastUsable, disksHaveRoom));
@@ -252,6 +248,6 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
     private void propose(CommandPayload alarm) {
         proposing = true;
         var self = getContext().getSelf();
-        member.propose(alarm, outcome -> self.tell(AlarmProposed.INSTANCE));
+        member.propose(alarm, outcome -> self.tell(new AlarmProposed()));
     }
 }

@@ -11,6 +11,5 @@ import java.time.Duration;
  *     reads (spec OP-103); zero disables it
  */
 public record CorruptionCheckSettings(boolean beforeServing, Duration periodicInterval, Duration compactHashInterval) {
-    /** Disables all checks. */
     public static final CorruptionCheckSettings NONE = new CorruptionCheckSettings(false, Duration.ZERO, Duration.ZERO);
 }

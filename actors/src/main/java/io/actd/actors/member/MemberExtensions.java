@@ -10,7 +10,6 @@ public record MemberExtensions(
     /** For a member that has only what etcd has. */
     public static final MemberExtensions NONE = new MemberExtensions(List.of(), List.of(), MembershipController.NONE);
 
-    /** Makes immutable copies of the lists. */
     public MemberExtensions {
         state = List.copyOf(state);
         listeners = List.copyOf(listeners);

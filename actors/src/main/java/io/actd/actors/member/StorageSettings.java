@@ -21,7 +21,6 @@ public record StorageSettings(BackendFactory engine, long walSegmentBytes, int s
         this(engine, walSegmentBytes, SnapshotEncoder.CHUNK_BYTES);
     }
 
-    /** Returns these settings with another backend factory. */
     public StorageSettings withEngine(BackendFactory other) {
         return new StorageSettings(other, walSegmentBytes, snapshotChunkBytes);
     }

@@ -13,10 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A message between members. Immutable. */
 public sealed interface PeerMessage {
-    /** Returns the sender's member ID. */
     long from();
 
-    /** Returns the receiver's member ID. */
     long to();
 
     /** A message of the Raft core. */

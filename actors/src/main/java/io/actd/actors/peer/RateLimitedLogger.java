@@ -24,7 +24,6 @@ public final class RateLimitedLogger {
     private final Clock clock;
     private final Map<String, Subject> subjects = new LinkedHashMap<>();
 
-    /** Creates a logger that writes to {@code log}. */
     public RateLimitedLogger(Logger log, Clock clock) {
         this.log = log;
         this.clock = clock;

@@ -49,9 +49,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
      */
     public record OpenLast(ActorRef<OpenResponse> replyTo) implements Command {}
 
-    private enum Tick implements Command {
-        INSTANCE
-    }
+    private record Tick() implements Command {}
 
     /** The response to {@link Open} and {@link OpenLast}. */
     public sealed interface OpenResponse {
@@ -105,7 +103,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         this.dependencies = dependencies;
         this.lastChunkNanos = now();
         timers.startTimerWithFixedDelay(
-                Tick.INSTANCE, dependencies.settings().idleTimeout().dividedBy(10));
+                new Tick(), dependencies.settings().idleTimeout().dividedBy(10));
     }
 
     /** Creates the receiver, which must be spawned on the blocking dispatcher. */

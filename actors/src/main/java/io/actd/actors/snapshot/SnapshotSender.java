@@ -37,18 +37,12 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     /** An acknowledgement or a failure report from the receiver. */
     public record Acknowledged(SnapshotAck ack) implements Command {}
 
-    private enum Tick implements Command {
-        INSTANCE
-    }
+    private record Tick() implements Command {}
 
-    private enum ResumeReading implements Command {
-        INSTANCE
-    }
+    private record ResumeReading() implements Command {}
 
     /** A failed transfer is reported after a delay, so that it is not retried immediately. */
-    private enum BackoffElapsed implements Command {
-        INSTANCE
-    }
+    private record BackoffElapsed() implements Command {}
 
     /**
      * The result of the transfer. Sent once, as this actor's last message.
@@ -120,7 +114,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         this.lastAckNanos = startNanos;
         this.lastSendNanos = startNanos;
         this.nextReadNanos = startNanos;
-        timers.startTimerWithFixedDelay(Tick.INSTANCE, settings.resendAfter().dividedBy(2));
+        timers.startTimerWithFixedDelay(new Tick(), settings.resendAfter().dividedBy(2));
         source.metrics().onSendStarted(peer);
         log("sending database snapshot", "");
     }
@@ -165,7 +159,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         while (inFlight.size() < windowChunks && !lost.isEmpty()) send(lost.removeFirst());
         while (inFlight.size() < windowChunks && !allRead) {
             if (nextReadNanos - now > 0) {
-                timers.startSingleTimer(ResumeReading.INSTANCE, Duration.ofNanos(nextReadNanos - now));
+                timers.startSingleTimer(new ResumeReading(), Duration.ofNanos(nextReadNanos - now));
                 return this;
             }
             nextReadNanos = Math.max(nextReadNanos, now - CREDIT_NANOS) + pacer.intervalNanos(now);
@@ -233,7 +227,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         inFlight.clear();
         lost.clear();
         encoder.close();
-        timers.startSingleTimer(BackoffElapsed.INSTANCE, settings.resendAfter());
+        timers.startSingleTimer(new BackoffElapsed(), settings.resendAfter());
         return this;
     }
 

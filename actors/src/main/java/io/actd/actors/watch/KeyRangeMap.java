@@ -1,5 +1,6 @@
 package io.actd.actors.watch;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;
 import java.util.Comparator;
@@ -24,7 +25,6 @@ final class KeyRangeMap<V> {
     private final Map<ByteString, V> singles = new HashMap<>();
     private @Nullable Node<V> root;
     private long inserted;
-    private int ranges;
 
     /** A range; a null {@code end} means unbounded. */
     private static final class Node<V> {
@@ -51,12 +51,8 @@ final class KeyRangeMap<V> {
         }
     }
 
-    int size() {
-        return singles.size() + ranges;
-    }
-
     boolean isEmpty() {
-        return size() == 0;
+        return singles.isEmpty() && root == null;
     }
 
     /** Returns the value of exactly this range, creating it if absent. */
@@ -65,19 +61,15 @@ final class KeyRangeMap<V> {
         var match = find(range.key(), endOf(range));
         if (match != null) return match.value;
         var value = make.get();
-        root = insert(root, new Node<>(range.key(), endOf(range), mix(inserted++), value));
-        ranges++;
+        long priority = Hashing.murmur3_128().hashLong(inserted++).asLong();
+        root = insert(root, new Node<>(range.key(), endOf(range), priority, value));
         return value;
     }
 
     /** Removes exactly this range; nothing happens if it is not there. */
     void remove(KeyRange range) {
-        if (range.isSingle()) {
-            singles.remove(range.key());
-        } else if (find(range.key(), endOf(range)) != null) {
-            root = remove(root, range.key(), endOf(range));
-            ranges--;
-        }
+        if (range.isSingle()) singles.remove(range.key());
+        else root = remove(root, range.key(), endOf(range));
     }
 
     /** Visits the value of every range that contains the key. */
@@ -186,13 +178,5 @@ final class KeyRangeMap<V> {
 
     private static @Nullable ByteString endOf(KeyRange range) {
         return range.isOpen() ? null : range.end();
-    }
-
-    /** Finalizer of SplitMix64: neighbouring numbers become unrelated ones. */
-    private static long mix(long number) {
-        long z = (number + 1) * 0x9e3779b97f4a7c15L;
-        z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
-        z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
-        return z ^ (z >>> 31);
     }
 }

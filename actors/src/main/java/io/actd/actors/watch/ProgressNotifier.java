@@ -25,7 +25,7 @@ record ProgressNotifier(
     /** Responds to the request of {@link #onRequest}, unless a watch has become unsynced since. */
     void respond(long revision) {
         boolean complete = !watches.isEmpty() && watches.stream().allMatch(watch -> watch.isCompleteAt(revision));
-        if (complete) outgoing.add(WatchResponses.progress(source.headers().at(revision), WatchSpec.NO_ID));
+        if (complete) outgoing.add(WatchResponses.head(source.headers().at(revision), WatchSpec.NO_ID));
     }
 
     /** Spec W-21: a watch that got no event for a whole interval is due for a progress notification. */
@@ -42,7 +42,7 @@ record ProgressNotifier(
     void sendDue(long revision) {
         for (var watch : watches) {
             if (watch.progressDue && watch.isCompleteAt(revision) && outgoing.hasCapacity()) {
-                outgoing.add(WatchResponses.progress(source.headers().at(revision), watch.spec.id()));
+                outgoing.add(WatchResponses.head(source.headers().at(revision), watch.spec.id()));
             }
             watch.progressDue = false;
         }

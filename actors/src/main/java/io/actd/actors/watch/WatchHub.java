@@ -77,9 +77,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     /** From a stream: its number of watches, and how many of them are unsynced. */
     record WatcherCounts(ActorRef<WatchStream.Command> stream, int watches, int slowWatches) implements Command {}
 
-    private enum DeliveriesDue implements Command {
-        INSTANCE
-    }
+    private record DeliveriesDue() implements Command {}
 
     private static final long UNKNOWN = -1;
     private static final double GOLDEN_RATIO = 0.618033988749895;
@@ -126,7 +124,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         this.metrics = metrics;
         var self = context.getSelf();
         this.batcher =
-                new DeliveryBatcher(delay -> source.clock().schedule(delay, () -> self.tell(DeliveriesDue.INSTANCE)));
+                new DeliveryBatcher(delay -> source.clock().schedule(delay, () -> self.tell(new DeliveriesDue())));
     }
 
     @Override

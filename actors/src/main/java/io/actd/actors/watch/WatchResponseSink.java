@@ -49,6 +49,5 @@ public interface WatchResponseSink {
     /** Called when a watch is canceled, with the number of those that are left. */
     default void onCanceled(int watches) {}
 
-    /** Fails the RPC with this error. */
     void fail(EtcdError error);
 }

@@ -58,12 +58,7 @@ final class WatchResponses {
                 .build();
     }
 
-    /** Spec W-20: everything up to the header's revision was sent before. */
-    static WatchResponse progress(ResponseHeader header, long id) {
-        return builder(header, id).build();
-    }
-
-    /** The fields that precede the events of a response. */
+    /** The fields that precede the events. Without events, it says that everything up to its revision was sent before (spec W-20). */
     static WatchResponse head(ResponseHeader header, long id) {
         return builder(header, id).build();
     }

@@ -50,9 +50,10 @@ record WatchSpec(
     static @Nullable EtcdError validate(
             WatchCreateRequest create, Function<RangeRequest, @Nullable EtcdError> authorize, LongPredicate inUse) {
         if (create.getStartRevision() < 0) return EtcdError.COMPACTED;
-        var forbidden = authorize.apply(asRead(create));
-        if (forbidden != null) return forbidden;
         var range = rangeOf(create);
+        var read = RangeRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end());
+        var forbidden = authorize.apply(read.build()); // spec A-26
+        if (forbidden != null) return forbidden;
         if (!range.isSingle() && !range.isOpen() && !range.contains(range.key())) return EtcdError.WATCH_RANGE_EMPTY;
         long id = create.getWatchId();
         // Spec leases.md: an explicit -1 would be indistinguishable from a rejection.
@@ -72,14 +73,6 @@ record WatchSpec(
                 create.getPrevKv(),
                 create.getProgressNotify(),
                 create.getFragment());
-    }
-
-    /** Returns the read whose permission a watch requires (spec A-26). */
-    private static RangeRequest asRead(WatchCreateRequest create) {
-        return RangeRequest.newBuilder()
-                .setKey(create.getKey().isEmpty() ? ZERO : create.getKey())
-                .setRangeEnd(create.getRangeEnd())
-                .build();
     }
 
     /** Spec W-3: an empty key is the lowest key. */

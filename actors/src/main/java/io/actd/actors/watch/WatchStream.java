@@ -101,9 +101,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             @Nullable Throwable failure) implements Command {}
 
     /** The timer (spec W-21). */
-    enum ProgressTick implements Command {
-        INSTANCE
-    }
+    record ProgressTick() implements Command {}
 
     private final WatchSource source;
     private final WatchResponseSink sink;
@@ -133,7 +131,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             ActorRef<WatchHub.Command> hub) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             // Fixed delay: after a process pause one notification is enough.
-            timers.startTimerWithFixedDelay(ProgressTick.INSTANCE, progressInterval);
+            timers.startTimerWithFixedDelay(new ProgressTick(), progressInterval);
             return new WatchStream(context, source, settings, metrics, sink, hub);
         }));
     }

@@ -19,7 +19,7 @@ class HashComparisonTest {
     void allHashesMatch_isEqual() {
         for (long member = 1; member <= 4; member++) comparison.recordHash(member, 5);
         assertTrue(comparison.awaited().isEmpty());
-        assertEquals(Equal.INSTANCE, comparison.verdict());
+        assertEquals(new Equal(), comparison.verdict());
     }
 
     @Test

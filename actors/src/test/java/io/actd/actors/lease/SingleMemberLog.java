@@ -201,7 +201,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
                     .setID(id)
                     .addPeerURLs("http://127.0.0.1:" + id)
                     .build();
-            var change = Payload.of(ConfChanges.add(nextRequestId(), voter));
+            var change = Payload.of(ConfChanges.add(nextRequestId(), voter, 0));
             state.apply(new Entry(1, ++index, Entry.Type.CONF_CHANGE, change));
         }
     }

@@ -40,7 +40,7 @@ class KeyRangeMapTest {
             map.forEachContaining(key, value -> assertTrue(match.add(value), "visited twice"));
             assertEquals(containing(model, key), match, "seed " + seed + " step " + step);
             assertEquals(!match.isEmpty(), map.covers(key));
-            assertEquals(model.size(), map.size());
+            assertEquals(model.isEmpty(), map.isEmpty());
         }
         model.keySet().forEach(map::remove);
         assertTrue(map.isEmpty());

@@ -76,7 +76,7 @@ class WatchGuaranteesTest {
                 case 13, 14 -> fixture.publish();
                 case 15 -> restore();
                 case 16 -> replace(client);
-                case 17 -> client.client.tell(WatchStream.ProgressTick.INSTANCE);
+                case 17 -> client.client.tell(new WatchStream.ProgressTick());
                 case 18, 19, 20, 21 -> client.check();
                 default -> write();
             }

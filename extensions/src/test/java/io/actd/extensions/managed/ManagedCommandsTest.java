@@ -121,7 +121,7 @@ class ManagedCommandsTest {
     @Test
     void nameOfSeveralMembers_isNotDrained() {
         machine.change(
-                ConfChanges.add(1, member(4).setName("m3").setIsLearner(true).build()));
+                ConfChanges.add(1, member(4).setName("m3").setIsLearner(true).build(), 0));
         assertEquals(EtcdError.INVALID_REQUEST, errorOf(drain("m3", false)));
     }
 
