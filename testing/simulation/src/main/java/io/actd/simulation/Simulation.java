@@ -458,7 +458,7 @@ public final class Simulation {
             if (plan.hasExtensions() && isMixedSeed(2, 4)) clients.add(new UndoClient(context));
             // The second kind of seed has authentication.
             if (plan.hasExtensions() && (isMixedSeed(3, 4) || isMixedSeed(5, 8))) clients.add(new QuotaClient(context));
-            if (isMixedSeed(2, 6)) clients.add(new Aggressor(context));
+            if (isMixedSeed(2, 6)) clients.add(new Aggressor(context, plan.hasExtensions()));
             if (isMixedSeed(1, 3)) {
                 for (int i = 0; i < LOCK_CLIENTS; i++) clients.add(new LockClient(context));
             }

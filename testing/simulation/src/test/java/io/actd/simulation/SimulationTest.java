@@ -105,6 +105,12 @@ class SimulationTest {
 
     @Test
     @Tag("slow")
+    void aggressorAtMembersWithoutExtensions_sendsNoUndo() {
+        assertNoneFailed(run(List.of(Plan.mixed(1798667240072L, 1)).iterator(), false));
+    }
+
+    @Test
+    @Tag("slow")
     void mixedFaultSeeds_violateNoInvariant() {
         long startNanos = System.nanoTime();
         var summary = run(seeds(1, SEEDS), false);

@@ -26,9 +26,16 @@ public final class Aggressor extends Client {
     private static final int LARGE_BYTES = 64 << 10;
     private static final ByteString ABSENT_KEY = ByteString.copyFromUtf8("aggressor");
 
-    /** Creates a client that sends nothing until it is started. */
-    public Aggressor(Context context) {
+    private final boolean hasExtensions;
+
+    /**
+     * Creates a client that sends nothing until it is started.
+     *
+     * @param hasExtensions whether the members serve undos
+     */
+    public Aggressor(Context context, boolean hasExtensions) {
         super(context, PAUSE_NANOS);
+        this.hasExtensions = hasExtensions;
     }
 
     @Override
@@ -45,7 +52,7 @@ public final class Aggressor extends Client {
                                 .setRangeEnd(KeyRange.ZERO)
                                 .setSerializable(random.nextBoolean())
                                 .build());
-            case 2 -> flood(host, 10, undo(host));
+            case 2 -> flood(host, 10, hasExtensions ? undo(host) : write(10));
             default -> flood(host, 60, write(10));
         }
         start();
