@@ -293,7 +293,8 @@ final class MemberInstance {
     }
 
     private MemberSetup setUpExtensions() {
-        return host.extensionFlags().setUpExtensions(new MetricRegistry(), environment);
+        var flags = host.extensionFlags();
+        return MemberSetup.of(flags.extensions(), flags, new MetricRegistry(), environment);
     }
 
     private void onOpened(MemberApi api) {
