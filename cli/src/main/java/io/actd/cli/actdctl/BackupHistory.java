@@ -8,6 +8,8 @@ import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandRunner;
 import io.actd.cli.common.PointInTime;
 import io.actd.extensions.timetravel.Changes;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.ReadRevision;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.extension.Change;
@@ -63,6 +65,15 @@ final class BackupHistory implements History {
                 DeferredResponse.ofRange(state.store(), request, state::header).readAll());
     }
 
+    private static RangeResponse page(BackupState restored, RangeRequest request) {
+        var keys = KeyRange.of(request.getKey(), request.getRangeEnd());
+        var cost = restored.read(state -> state.store()
+                .readCost(keys, ReadRevision.of(request.getRevision()), request.getLimit(), KeyPages.PAGE_BYTES));
+        return range(
+                restored,
+                request.toBuilder().setLimit(Math.max(1, cost.keyValues())).build());
+    }
+
     @Override
     public Keys keys(@Nullable PointInTime at, List<Range> ranges) {
         var point = find(at);
@@ -70,7 +81,7 @@ final class BackupHistory implements History {
         results.add(file);
         return reading(() -> {
             try (var state = new BackupState(point)) {
-                new KeyPages(request -> range(state, request), ranges, state.revision()).forEachRemaining(file::add);
+                new KeyPages(request -> page(state, request), ranges, state.revision()).forEachRemaining(file::add);
                 return new Keys(state.revision(), file.iterator(false));
             }
         });

@@ -6,6 +6,8 @@ import io.actd.cli.common.PointInTime;
 import io.actd.node.rpc.RpcException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.Change;
 import io.actd.protocol.extension.ChangesRequest;
@@ -15,15 +17,51 @@ import io.grpc.MethodDescriptor;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The history that the cluster keeps until a compaction. */
 record ClusterHistory(ClientCommand command) implements History {
+    /** A Range can limit only the number of keys. With the largest values, these are 48 MiB. */
+    private static final int KEYS_PER_RANGE = 32;
+
     @Override
     public Keys keys(@Nullable PointInTime at, List<Range> ranges) {
         long revision = at == null ? header(ranges.getFirst()).getRevision() : revision(at, false);
-        return new Keys(revision, new KeyPages(request -> call(KVGrpc.getRangeMethod(), request), ranges, revision));
+        Function<RangeRequest, RangeResponse> pages = request -> {
+            try {
+                return page(request);
+            } catch (RpcException e) {
+                if (at != null || !e.text().equals(EtcdError.COMPACTED.text())) throw withAdvice(e);
+                throw CommandException.error(
+                        "the cluster was compacted while its current keys were being read: repeat the command");
+            }
+        };
+        return new Keys(revision, new KeyPages(pages, ranges, revision));
+    }
+
+    /** Reads the first chunks of a stream, and cancels the rest. */
+    private RangeResponse page(RangeRequest request) {
+        var page = RangeResponse.newBuilder();
+        try (var chunks = command.client().stream(KVGrpc.getRangeStreamMethod())) {
+            chunks.send(request, true);
+            var timeout = command.flags().timeout();
+            for (long bytes = 0; bytes < KeyPages.PAGE_BYTES; ) {
+                var chunk = chunks.next(timeout.isZero() ? Long.MAX_VALUE : timeout.toNanos());
+                if (chunk == null) return page.build();
+                page.mergeFrom(chunk.getRangeResponse());
+                bytes += chunk.getSerializedSize();
+            }
+            return page.setMore(true).build();
+        } catch (RpcException e) {
+            // Learners and etcd before 3.7 do not serve RangeStream.
+            if (e.code() != RpcException.UNIMPLEMENTED && !e.text().equals(EtcdError.NOT_SUPPORTED_FOR_LEARNER.text()))
+                throw e;
+            return command.call(
+                    KVGrpc.getRangeMethod(),
+                    request.toBuilder().setLimit(KEYS_PER_RANGE).build());
+        }
     }
 
     /** Returns the header of a linearizable read. It fails unless the user may read the range. */
@@ -80,9 +118,12 @@ record ClusterHistory(ClientCommand command) implements History {
         }
     }
 
-    /** If a call has failed because the cluster lacks that history, returns an error that says how to read a backup. */
+    /**
+     * If a call has failed because the cluster lacks that history, returns an error that says how to read a backup. The error
+     * for a compacted time says so itself.
+     */
     static RuntimeException withAdvice(RpcException failure) {
-        boolean gone = Stream.of(EtcdError.COMPACTED, EtcdError.TIME_COMPACTED, EtcdError.TIME_UNKNOWN)
+        boolean gone = Stream.of(EtcdError.COMPACTED, EtcdError.TIME_UNKNOWN)
                 .anyMatch(error -> failure.text().startsWith(error.text()));
         return gone ? CommandException.error(failure.text() + "\n" + BackupOptions.ADVICE) : failure;
     }

@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Iterates over the keys of several ranges at one revision, and holds one page of them in memory. */
 final class KeyPages extends AbstractIterator<KeyValue> {
-    /** A request can limit only the number of keys, so that limit follows the size of the previous page. */
-    private static final long TARGET_BYTES = 4 << 20;
+    /** A page ends soon after it has reached this size. */
+    static final long PAGE_BYTES = 4 << 20;
 
-    private static final long MAX_KEYS = 1000;
+    private static final long PAGE_KEYS = 1000;
 
     private final Function<RangeRequest, RangeResponse> store;
     private final Deque<Range> unread;
     private final long revision;
     private Iterator<KeyValue> page = Collections.emptyIterator();
-    private long limit = 16;
 
+    /** @param store ends a response at {@link #PAGE_BYTES}, even before the limit of the request, and then sets {@code more} */
     KeyPages(Function<RangeRequest, RangeResponse> store, List<Range> ranges, long revision) {
         this.store = store;
         this.unread = new ArrayDeque<>(ranges);
@@ -39,13 +39,12 @@ final class KeyPages extends AbstractIterator<KeyValue> {
             if (unread.isEmpty()) return endOfData();
             var range = unread.removeFirst();
             var response = store.apply(
-                    range.get().setRevision(revision).setLimit(limit).build());
+                    range.get().setRevision(revision).setLimit(PAGE_KEYS).build());
             page = response.getKvsList().iterator();
             if (!response.getMore()) continue;
             var rest = KeyRange.of(range.key(), range.end())
                     .after(response.getKvsList().getLast().getKey());
             unread.addFirst(new Range(rest.key(), rest.end()));
-            limit = Math.clamp(limit * TARGET_BYTES / response.getSerializedSize(), 1, Math.min(2 * limit, MAX_KEYS));
         }
         return page.next();
     }

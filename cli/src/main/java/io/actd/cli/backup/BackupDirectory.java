@@ -56,6 +56,11 @@ public record BackupDirectory(Path path) implements Backup {
 
     @Override
     public List<BackupSeries> series() throws IOException {
+        if (Files.isRegularFile(path)) {
+            throw CommandException.error(
+                    path + " is a file: pass the directory that \"backup run\" writes to."
+                            + " To read a single snapshot, restore it with \"actdutl snapshot restore\" and start a member on it");
+        }
         if (!Files.isDirectory(path)) throw CommandException.error(path + ": no such directory");
         var all = new ArrayList<BackupSeries>();
         for (var directory : list(path)) {

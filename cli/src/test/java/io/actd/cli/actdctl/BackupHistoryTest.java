@@ -121,8 +121,26 @@ class BackupHistoryTest {
                     expected.get(7).replaceAll("(?m)^\\S+ \\S+ ", ""));
             assertEquals("- s/a 2\n+ s/a 3\n+ s/c 1\n", expected.getLast());
         }
-        for (var line : List.of("get s/a --at " + to, "changes --from 2", "diff --from 2", "undo s/ --to 2"))
-            assertFails(line, BackupOptions.ADVICE);
+        for (var line : List.of("get s/a --at " + to, "changes --from 2", "diff --from 2", "undo s/ --to 2")) {
+            assertFails(line, "--backup");
+            assertEquals(2, tool.run(line.split(" ")).err().split("continuous backup", -1).length, line);
+        }
+    }
+
+    @Test
+    void valuesOfSeveralPages_areAllCompared() throws Exception {
+        var keys = IntStream.range(10, 22).mapToObj(i -> "large/" + i).toList();
+        long revision;
+        try (var backup = record(Duration.ZERO)) {
+            for (var key : keys) tool.runWith("x".repeat(1_000_000), "put", key);
+            revision = revision();
+            backup.awaitSaved();
+        }
+        for (var key : keys) tool.runWith("y".repeat(1_000_000), "put", key);
+
+        assertTrue(run("undo large/ --dry-run --to " + revision + saved())
+                .endsWith("0 to create, 12 to update, 0 to delete\n"));
+        run("del large/ --prefix");
     }
 
     @Test
@@ -271,7 +289,8 @@ class BackupHistoryTest {
     }
 
     @Test
-    void locationWithoutABackup_isAnErrorThatSaysSo() {
+    void locationWithoutABackup_isAnErrorThatSaysSo() throws Exception {
+        assertFails("changes --backup " + Files.createFile(directory.resolve("snapshot.db")), "is a file");
         for (var line : List.of("changes", "diff --from 1h", "diff --from 2"))
             assertFails(line + " --backup " + directory, "there is no backup in");
     }

@@ -53,6 +53,7 @@ public record RevisionAt(RevisionAtRequest request) implements Query, UserOperat
         if (!gone) throw new RequestException(EtcdError.TIME_UNKNOWN, oldest.orElse(""));
         throw new RequestException(
                 EtcdError.TIME_COMPACTED,
-                oldest.map(text -> text + "; ").orElse("") + "actdctl can read older times from a continuous backup");
+                oldest.map(text -> text + "; ").orElse("")
+                        + "to read older times from a continuous backup, run actdctl with --backup LOCATION");
     }
 }
