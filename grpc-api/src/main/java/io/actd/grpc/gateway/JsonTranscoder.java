@@ -127,6 +127,7 @@ final class JsonTranscoder {
             }
             case INT64 -> out.writeString(Long.toString(in.readInt64()));
             case UINT64 -> out.writeString(Long.toUnsignedString(in.readUInt64()));
+            case INT32 -> out.writeNumber(in.readInt32());
             case UINT32 -> out.writeNumber(Integer.toUnsignedLong(in.readUInt32()));
             case DOUBLE -> out.writeNumber(in.readDouble());
             case BOOL -> out.writeBoolean(in.readBool());

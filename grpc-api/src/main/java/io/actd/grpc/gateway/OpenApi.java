@@ -97,6 +97,7 @@ final class OpenApi {
             case BYTES -> schema.put("type", "string").put("format", "byte");
             case INT64 -> schema.put("type", "string").put("format", "int64");
             case UINT64 -> schema.put("type", "string").put("format", "uint64");
+            case INT32 -> schema.put("type", "integer").put("format", "int32");
             case UINT32 -> schema.put("type", "integer").put("format", "int64");
             case DOUBLE -> schema.put("type", "number").put("format", "double");
             case BOOL -> schema.put("type", "boolean");
