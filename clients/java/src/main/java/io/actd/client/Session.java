@@ -41,6 +41,10 @@ public final class Session implements AutoCloseable {
             return new Validity(nanos, millis, TimeUnit.SECONDS.toNanos(seconds) / 5 * 4);
         }
 
+        Duration elapsed() {
+            return Duration.ofNanos(durationNanos - remainingNanos());
+        }
+
         /**
          * Uses the clock that has advanced more: nanoTime stops while the host is suspended, and the wall clock may be
          * set back.
@@ -65,7 +69,6 @@ public final class Session implements AutoCloseable {
     private volatile State state = State.ACTIVE;
 
     private Session(StoreCalls rpc, ScheduledExecutorService timer, LeaseGrantResponse granted, Validity validity) {
-
         this.rpc = rpc;
         this.timer = timer;
         // The loss of a session must not wait behind other callbacks: its locks are about to get new holders.
@@ -77,13 +80,30 @@ public final class Session implements AutoCloseable {
 
     static CompletableFuture<Session> open(StoreCalls rpc, ScheduledExecutorService timer, Duration ttl) {
         var begin = Validity.startingNow();
-        return rpc.grant(Math.max(1, ttl.toSeconds())).thenApply(granted -> {
-            var session = new Session(rpc, timer, granted, begin.withTtl(granted.getTTL()));
-            rpc.sessions.add(session);
-            session.renewAfter(session.ttl.dividedBy(3));
-            session.checkValidity();
-            return session;
-        });
+        return rpc.grant(Math.max(1, ttl.toSeconds()))
+                .thenCompose(granted -> renewIfDue(rpc, granted, begin.withTtl(granted.getTTL()))
+                        .thenApply(validity -> {
+                            var session = new Session(rpc, timer, granted, validity);
+                            rpc.sessions.add(session);
+                            session.scheduleRenewal();
+                            session.checkValidity();
+                            return session;
+                        }));
+    }
+
+    /** The first call of a client also connects and logs in. That can take much of the TTL, or all of it. */
+    private static CompletableFuture<Validity> renewIfDue(
+            StoreCalls rpc, LeaseGrantResponse granted, Validity validity) {
+        var interval = Duration.ofSeconds(granted.getTTL()).dividedBy(3);
+        if (validity.elapsed().compareTo(interval) < 0) return CompletableFuture.completedFuture(validity);
+        var sent = Validity.startingNow();
+        return rpc.keepAlive(granted.getID(), interval)
+                .handle((seconds, failure) -> failure == null ? sent.withTtl(seconds) : validity);
+    }
+
+    /** Counts from when the last renewal was sent, so that a slow response leaves no less time for the next one. */
+    private void scheduleRenewal() {
+        renewAfter(ttl.dividedBy(3).minus(validity.elapsed()));
     }
 
     private void renewAfter(Duration delay) {
@@ -102,7 +122,7 @@ public final class Session implements AutoCloseable {
             } else if (isAlive()) {
                 validity = sent.withTtl(seconds);
                 transitionTo(State.ACTIVE);
-                renewAfter(ttl.dividedBy(3));
+                scheduleRenewal();
             }
         });
     }

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -193,6 +194,20 @@ class FaultTest extends ServerTest {
                 return true;
             }
         });
+    }
+
+    @Test
+    @Tag("slow")
+    void connectingTakesLongerThanTheTtl_sessionIsAlive() throws Exception {
+        var ttl = Duration.ofSeconds(5);
+        try (var proxy = new TcpProxy(server.url());
+                var client = Store.connect(ServerUnderTest.settings(proxy.url()).withTimeout(Duration.ofMinutes(1)))) {
+            proxy.pause();
+            var opening = client.async().session(ttl).toCompletableFuture();
+            assertThrows(TimeoutException.class, () -> opening.get(ttl.toMillis(), TimeUnit.MILLISECONDS));
+            proxy.resume();
+            assertTrue(opening.join().isAlive());
+        }
     }
 
     @Test
