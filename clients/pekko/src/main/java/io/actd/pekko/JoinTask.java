@@ -62,6 +62,7 @@ final class JoinTask implements Extension {
 
     private volatile @Nullable Session session;
     private volatile @Nullable String clusterId;
+    private List<Address> seedNodes = List.of();
     private long emptySince;
     private long lastWarningNanos = System.nanoTime();
 
@@ -195,8 +196,12 @@ final class JoinTask implements Extension {
         List<Address> addresses = others.stream()
                 .map(node -> AddressFromURIString.parse(node.key().toString().substring(nodes.length())))
                 .toList();
-        log.info("joining cluster {} at {}", name, addresses);
-        cluster.joinSeedNodes(addresses);
+        // Pekko keeps trying these nodes. Another call would discard the responses that a busy node has yet to send.
+        if (!addresses.equals(seedNodes)) {
+            log.info("joining cluster {} at {}", name, addresses);
+            cluster.joinSeedNodes(addresses);
+            seedNodes = addresses;
+        }
         up.await(JOIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         if (!isAdmitted())
             warnRateLimited("cannot join cluster " + name + ": no node has admitted " + self + ": " + addresses);
