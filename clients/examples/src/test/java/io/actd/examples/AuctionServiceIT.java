@@ -79,6 +79,7 @@ class AuctionServiceIT {
     @Timeout(600)
     void nodeAndLeaderKilledUnderLoad_eachBidCountsOnceAndAuctionsComeBack() throws Exception {
         var script = run();
+        awaitLine("serving client traffic"); // the members and the nodes each get the whole timeout to start
         awaitLine("the service is ready");
         try (var store = Store.connect(Settings.of(endpoints()).withTimeout(TIMEOUT))) {
             // The node with the singleton is the oldest one, so it also runs the shard coordinators.
@@ -97,7 +98,7 @@ class AuctionServiceIT {
             assertEachBidIsCountedOnce(store);
             assertAuctionsComeBackOnANewNode();
             assertClosedAuctionIsDeleted(store);
-            assertTrue(runningAuctions().keySet().containsAll(acknowledged.keySet()));
+            awaitTrue("all auctions to run", () -> runningAuctions().keySet().containsAll(acknowledged.keySet()));
         }
         scripts.getLast().terminate();
         assertEquals(0, script.terminate(), this::logTail);
