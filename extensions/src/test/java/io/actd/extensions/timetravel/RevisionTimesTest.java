@@ -83,7 +83,7 @@ class RevisionTimesTest {
         assertEquals(EtcdError.TIME_COMPACTED, errorOf(ask(START + 2000)));
         var failure = (Outcome.Failure) ask(START + compacted * 1000L - 1);
         assertEquals(EtcdError.TIME_COMPACTED, failure.error());
-        assertTrue(failure.detail().contains("at revision " + compacted + "; actdctl can read"), failure.detail());
+        assertTrue(failure.detail().contains("at revision " + compacted + "; to read older"), failure.detail());
     }
 
     @Test
