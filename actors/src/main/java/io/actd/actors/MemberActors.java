@@ -221,6 +221,7 @@ final class MemberActors {
                 config,
                 raftConfig(),
                 applier,
+                facade,
                 peers,
                 facade.connections(),
                 snapshots,

@@ -2,8 +2,8 @@ package io.actd.raft;
 
 /**
  * Detects that the leader's disk has stalled while its peers' disks make progress. A majority can commit without the
- * leader's disk (thesis §10.2.1), but leases and membership changes cannot proceed, because the leader decides them
- * from its applied state.
+ * leader's disk (thesis §10.2.1), but membership changes cannot proceed, and the leader stops applying entries
+ * once its store has buffered as much as it may.
  *
  * <p>A committed entry that is missing from the local disk does not prove that the peers' disks work, since they may
  * have started writing it earlier. A stall is therefore reported only if an entry appended after the stall began is

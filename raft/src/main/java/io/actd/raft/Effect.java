@@ -37,7 +37,10 @@ public sealed interface Effect {
      */
     record ProposalDropped(long from, DropReason reason, List<Payload> payloads) implements Effect {}
 
-    /** These entries are committed and directly follow those committed before. Apply them in order. */
+    /**
+     * These entries are committed and directly follow those committed before. Apply them in order. They may not be
+     * locally durable yet: see {@link Raft#persistedIndex}.
+     */
     record Commit(List<Entry> entries) implements Effect {}
 
     /** The read may run once {@code readIndex} is applied locally. */

@@ -2,7 +2,10 @@ package io.actd.raft;
 
 import java.util.ArrayDeque;
 
-/** The non-empty appends sent to one peer and not yet acknowledged. Bounded in messages and in bytes. */
+/**
+ * The non-empty appends sent to one peer and not yet acknowledged. Their bytes are always bounded. Their number is
+ * bounded only between two heartbeat responses, so that a peer which waits for its disk still gets entries to apply.
+ */
 final class InflightWindow {
     private record Inflight(long lastIndex, long bytes) {}
 
@@ -10,6 +13,7 @@ final class InflightWindow {
     private long maxBytes;
     private final ArrayDeque<Inflight> inflight = new ArrayDeque<>();
     private long bytes;
+    private int messagesSinceHeartbeat;
 
     InflightWindow(int maxMessages, long maxBytes) {
         this.maxMessages = maxMessages;
@@ -21,12 +25,17 @@ final class InflightWindow {
     }
 
     boolean isFull() {
-        return inflight.size() >= maxMessages || bytes >= maxBytes;
+        return Math.min(inflight.size(), messagesSinceHeartbeat) >= maxMessages || bytes >= maxBytes;
     }
 
     void add(long lastIndex, long messageBytes) {
         inflight.addLast(new Inflight(lastIndex, messageBytes));
         bytes += messageBytes;
+        messagesSinceHeartbeat++;
+    }
+
+    void onHeartbeatResponse() {
+        messagesSinceHeartbeat = 0;
     }
 
     /** Frees the messages whose entries are all at or below {@code index}. */

@@ -157,9 +157,10 @@ final class Progress {
         return mode == Mode.SNAPSHOT || (matchIndex < logStartIndex && !retainedInWal);
     }
 
-    /** Allows another probe after the peer has responded, in case the last one was lost. */
+    /** Allows more appends after the peer has responded to a heartbeat. The last probe may have been lost. */
     void resume() {
         paused = false;
+        window.onHeartbeatResponse();
     }
 
     /**

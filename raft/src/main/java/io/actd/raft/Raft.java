@@ -210,6 +210,14 @@ public final class Raft {
         return state.commitIndex();
     }
 
+    /**
+     * The highest index that is both committed and durable in the local log; monotonic. The state machine may apply later
+     * entries, but it must not make them durable, because a restart needs the last applied entry in the log.
+     */
+    public long persistedIndex() {
+        return Math.min(state.commitIndex(), state.durableIndex());
+    }
+
     /** Id of the last log entry, durable or not; the id of the snapshot if no entry follows it. */
     public EntryId lastEntry() {
         return state.log().last();

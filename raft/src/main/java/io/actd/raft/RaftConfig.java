@@ -11,7 +11,7 @@ import java.util.function.ToLongFunction;
  * @param heartbeatTicks ticks between heartbeats, at least 1
  * @param preVote whether to run a pre-vote before each election (thesis §9.6)
  * @param checkQuorum whether a leader steps down after an election timeout without contact to a majority (thesis §6.2)
- * @param maxInflightMessages limit on unacknowledged appends per peer
+ * @param maxInflightMessages limit on unacknowledged appends per peer since its last heartbeat response
  * @param maxInflightBytes limit on unacknowledged entry bytes per voter, and for all learners together
  * @param maxMessageBytes limit on entry bytes per append; a single entry may exceed it
  * @param maxUncommittedBytes limit on entry bytes that a leader accepts beyond the commit index

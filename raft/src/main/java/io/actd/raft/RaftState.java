@@ -400,13 +400,9 @@ final class RaftState {
         return List.of(step.persist(changed ? now : null, log.last(), mustSync));
     }
 
-    /**
-     * Emits the entries that are committed and locally durable. A follower could apply them before its own write
-     * completes, since a majority has them. Waiting guarantees that every applied entry is in the local log after a
-     * crash, which recovery checks.
-     */
+    /** Emits the committed entries. They are durable on a majority, so they need not wait for the local disk (ADR 24). */
     private List<Effect> commit() {
-        long upTo = Math.min(publishableCommitIndex(), durability.index());
+        long upTo = publishableCommitIndex();
         if (installing != null || upTo <= applyingIndex) {
             return List.of();
         }

@@ -61,12 +61,23 @@ class ReplicationTest {
     }
 
     @Test
-    void majorityWithoutLeader_commitsButAppliesOnlyOnceDurable() {
+    void majorityWithoutLeader_commitsAndAppliesBeforeTheLocalWrite() {
         var node = SingleNodeFixture.leader();
         node.holdDisk();
         node.propose("a").receive(node.ack(2, 2)).receive(node.ack(3, 2));
-        assertEquals(2, node.raft.commitIndex());
-        assertEquals(List.of(), node.committed());
+        assertEquals(List.of(2L), node.committed());
+        assertEquals(1, node.raft.persistedIndex());
+        node.write();
+        assertEquals(2, node.raft.persistedIndex());
+    }
+
+    // Track record D2.
+    @Test
+    void loneVoter_appliesOnlyOnceDurable() {
+        var node = SingleNodeFixture.of(Membership.of(Set.of(1L), Set.of()), HardState.ZERO, UnaryOperator.identity());
+        node.on(new Event.Campaign()).clearRecorded();
+        node.holdDisk();
+        assertEquals(List.of(), node.propose("a").committed());
         node.write();
         assertEquals(List.of(2L), node.committed());
     }
@@ -270,11 +281,11 @@ class ReplicationTest {
                 2, 1, 3, EntryId.ZERO, SingleNodeFixture.entries(1, 1), 1)); // write C: 1/1 again, committed
         assertEquals(id(1, 1), node.raft.lastEntry());
         node.write();
-        assertEquals(List.of(), node.committed());
+        assertEquals(0, node.raft.persistedIndex());
         node.write();
-        assertEquals(List.of(), node.committed());
+        assertEquals(0, node.raft.persistedIndex());
         node.write();
-        assertEquals(List.of(1L), node.committed());
+        assertEquals(1, node.raft.persistedIndex());
     }
 
     // The commit index is a hint (Figure 2: volatile). It is saved with other writes, or alone without a sync.
@@ -351,6 +362,13 @@ class ReplicationTest {
     }
 
     @Test
+    void peerRespondsOnlyToHeartbeats_getsEntriesUpToTheByteLimit() {
+        var node = SingleNodeFixture.leader(window(1, 90, 1 << 20)); // an entry counts 33 bytes
+        for (int i = 0; i < 5; i++) node.propose("a").receive(new Message.HeartbeatResponse(2, 1, 1, 0));
+        assertEquals(List.of(2L, 3L, 4L), indices(node, 2));
+    }
+
+    @Test
     void largeBatch_isSplitIntoMessages() {
         var node = SingleNodeFixture.leader(window(100, 1 << 20, 70)).propose("a", "b", "c", "d", "e");
         assertEquals(
@@ -362,7 +380,7 @@ class ReplicationTest {
 
     @Test
     void fullWindowLost_heartbeatResponseTriggersResend() {
-        var node = SingleNodeFixture.leader(window(1, 1 << 20, 1 << 20)).propose("a");
+        var node = SingleNodeFixture.leader(window(1, 1, 1 << 20)).propose("a");
         node.clearRecorded();
         node.receive(new Message.HeartbeatResponse(2, 1, 1, 0));
         assertEquals(List.of(), node.lastSent(AppendEntries.class).entries());

@@ -224,6 +224,17 @@ final class SafetyChecker {
             checkCannotBeOverwritten(log.at(commit));
         }
         log.commitIndex = commit;
+        long position = node.raft().persistedIndex() - node.disk().snapshot().index();
+        if (position > 0) {
+            List<Entry> onDisk = node.disk().entries();
+            EntryId persisted = log.at(node.raft().persistedIndex());
+            require(
+                    position <= onDisk.size()
+                            && onDisk.get((int) position - 1).id().equals(persisted),
+                    "persisted is on disk",
+                    node.id(),
+                    persisted);
+        }
         highestCommit = Math.max(highestCommit, commit);
         require(node.raft().lastEntry().index() == log.lastIndex(), "writes tell the whole log", node.id());
     }

@@ -52,16 +52,20 @@ final class TestNode {
     /**
      * Crashes and restarts the process. Unfinished writes are lost.
      *
-     * @param storeSurvives if false, the store loses everything since its last sync
+     * @param storeSurvives if false, or if the store may not be flushed, it loses everything since its last sync
      */
     void restart(long seed, boolean storeSurvives) {
-        if (storeSurvives) {
+        if (storeSurvives && mayFlush()) {
             durableStore = store;
         }
         writes.clear();
         toApply.clear();
         store = durableStore.copy();
         raft = start(seed);
+    }
+
+    private boolean mayFlush() {
+        return store.appliedIndex() <= raft.persistedIndex();
     }
 
     long id() {
@@ -170,8 +174,7 @@ final class TestNode {
     /** Makes the store durable and compacts the log up to it. */
     void compact(long keepEntries) {
         SnapshotMetadata snapshot = store.snapshot();
-        if (snapshot.index() > disk.snapshot().index()
-                && disk.entries().stream().anyMatch(e -> e.id().equals(snapshot.id()))) {
+        if (snapshot.index() > disk.snapshot().index() && mayFlush()) {
             durableStore = store.copy();
             disk.snapshot(snapshot);
             on(new Event.Compact(snapshot, keepEntries, keepEntries == 0 ? 0 : Long.MAX_VALUE));

@@ -146,7 +146,7 @@ class WalCatchUpTest {
 
     @Test
     void windowIsFull_readsNothingUntilLossIsDetected() {
-        var node = SingleNodeFixture.leader(config -> config.maxInflightMessages(1));
+        var node = SingleNodeFixture.leader(config -> config.maxInflightBytes(1));
         node.propose("t1", "t1", "t1").receive(node.ack(2, 4));
         node.on(new Event.Compact(new SnapshotMetadata(4, 1, SingleNodeFixture.THREE), 0, 0))
                 .clearRecorded();

@@ -46,7 +46,7 @@ public interface ApplyStep {
 
     /**
      * Returns whether {@link #apply} would answer this entry without running its command. The proposer then admits it even if
-     * the member is out of space. It may run on any thread, and may read the store.
+     * the member is out of space, and finds its response in an installed snapshot. It may run on any thread, and may read the store.
      */
     default boolean hasResult(State state, InternalRaftRequest entry) {
         return false;

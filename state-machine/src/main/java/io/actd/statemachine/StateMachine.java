@@ -92,6 +92,9 @@ public final class StateMachine implements AutoCloseable {
     /** When the writer began the entry that it is applying; 0 between entries. */
     private final AtomicLong applyingSinceNanos = new AtomicLong();
 
+    /** See {@link #persistedIndex()}. */
+    private volatile long persistedIndex = Long.MAX_VALUE;
+
     private volatile Runnable onReadFailure = () -> {};
 
     private StateMachine(AppliedState initial, Environment environment, Options options, ResponseHeaders headers) {
@@ -196,6 +199,19 @@ public final class StateMachine implements AutoCloseable {
         return current.consistentIndex.index();
     }
 
+    /**
+     * Returns the index up to which the committed entries are durable in this member's WAL. Later entries may be applied,
+     * but are not flushed. It is {@link Long#MAX_VALUE} until it is set, as in a tool that has no WAL.
+     */
+    public long persistedIndex() {
+        return persistedIndex;
+    }
+
+    /** Sets {@link #persistedIndex()}, for the first time before any entry is applied. It must not decrease afterwards. */
+    public void setPersistedIndex(long index) {
+        persistedIndex = index;
+    }
+
     /** Returns the store's revision, but advances only after {@link #appliedIndex} does. */
     public long appliedRevision() {
         return current.appliedRevision;
@@ -298,10 +314,14 @@ public final class StateMachine implements AutoCloseable {
         }
     }
 
-    /** Returns a flush batch with everything applied so far and the consistent index, or null if nothing is new. */
+    /**
+     * Returns a flush batch with everything applied so far and the consistent index, or null if nothing is new. It may run
+     * once {@link #persistedIndex()} has reached that index.
+     */
     public BufferedBackend.@Nullable Flush beginFlush() {
         var state = current;
-        return state.prepareFlush() ? state.backend.beginFlush() : null;
+        long index = appliedIndex();
+        return state.prepareFlush() ? state.backend.beginFlush(() -> index <= persistedIndex) : null;
     }
 
     /** Returns the current state. Do not keep it, and use {@link #read} for anything that reads records. */
@@ -354,6 +374,23 @@ public final class StateMachine implements AutoCloseable {
     /** Returns whether an entry is a retry that a step would answer without running its command. Blocking I/O. */
     public boolean hasResult(InternalRaftRequest entry) {
         return readTables(state -> state.steps.stream().anyMatch(step -> step.hasResult(state, entry)));
+    }
+
+    /** Returns the result with which a step would answer this command without running it, or null. Writer thread only. */
+    public @Nullable ApplyResult keptResult(CommandPayload command) {
+        var state = current;
+        var entry = CommandPayload.decode(command);
+        for (var step : state.steps) {
+            if (!step.hasResult(state, entry)) continue;
+            return execute(
+                    command.requestId(),
+                    0,
+                    "",
+                    () -> step.apply(state, entry, passed -> {
+                        throw new IllegalStateException("a step has lost a result");
+                    }));
+        }
+        return null;
     }
 
     /**
@@ -458,12 +495,12 @@ public final class StateMachine implements AutoCloseable {
         return current.backend.bufferedBytes();
     }
 
-    /** Flushes and closes the store. Call it after the last read has finished. */
+    /** Flushes the store, unless it is ahead of the WAL, and closes it. Call it after the last read has finished. */
     @Override
     public void close() {
         var state = current;
         // The changes of an entry that has failed halfway must not become durable, and a flush may need the index.
-        if (applyingSinceNanos.get() != 0 || awaitsInstall()) {
+        if (applyingSinceNanos.get() != 0 || awaitsInstall() || appliedIndex() > persistedIndex) {
             state.backend.discard();
             return;
         }

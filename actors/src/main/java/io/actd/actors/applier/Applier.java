@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the {@code RaftNode} sends to it. The proposal limit also bounds the entries queued here. Applied records
  * accumulate in the store's write buffer, which the {@link StoreFlusher} writes to disk after the flush interval,
  * or sooner if it exceeds {@link #FLUSH_BYTES} or something waits for it. Applying pauses while a slow disk keeps {@link LogMemory#UNFLUSHED} exhausted.
+ * Entries may arrive before they are in the local WAL. A flush then waits here until they are (ADR 24).
  * A failure stops the member.
  */
 public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
@@ -59,13 +60,13 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
     /**
      * Replaces the store with a snapshot that is newer than every entry sent before and is recorded in the WAL (§7). It
-     * contains the effects of those entries but not their responses, so clients that still wait for one time out.
+     * contains the effects of those entries but not their responses, which is reported with {@link ResponsesMayBeLost}.
      */
     public record Install(ReceivedSnapshot snapshot) implements Command {}
 
     /**
      * Replaces the corrupt store with this snapshot as soon as all entries that the snapshot contains have been sent
-     * here.
+     * here and are in the WAL.
      */
     public record Replace(ReceivedSnapshot snapshot) implements Command {}
 
@@ -80,6 +81,11 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
     /** Flushes the entries that are applied so far. */
     public enum FlushDue implements Command {
+        INSTANCE
+    }
+
+    /** The response to {@link AwaitPersisted}. */
+    public enum Persisted implements Command {
         INSTANCE
     }
 
@@ -98,6 +104,12 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
     /** The store durably holds all entries up to {@code snapshot}. */
     public record StoreDurable(SnapshotMetadata snapshot) implements Report {}
+
+    /** Asks for {@link Persisted} once the WAL durably holds all entries up to {@code index}. One is outstanding at most. */
+    public record AwaitPersisted(long index) implements Report {}
+
+    /** An installed snapshot may contain the commands of these pending requests, which are then never applied here. */
+    public record ResponsesMayBeLost(List<Long> requestIds) implements Report {}
 
     private final ApplierDependencies dependencies;
     private final ActorRef<Report> owner;
@@ -119,6 +131,10 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     /** Term of the last entry applied. */
     private long term;
 
+    /** The flush in progress, until the WAL has its entries and it is sent to the flusher. */
+    private StoreFlusher.@Nullable Flush heldFlush;
+
+    private boolean awaitingPersisted;
     private boolean flushInProgress;
     private boolean flushDue;
     private boolean timerRunning;
@@ -169,6 +185,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
                 flushDue = true;
                 flushIfDue();
             }
+            case Persisted persisted -> onPersisted();
             case FlusherTerminated terminated -> throw new IllegalStateException("store flusher terminated");
         }
         return this;
@@ -228,7 +245,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             }
             if (applied.events() != null) events.add(applied.events());
             leaseChanges.addAll(applied.leaseChanges());
-            if (applied.compacted()) flusher.tell(StoreFlusher.CompactionAccepted.INSTANCE);
+            if (applied.compacted()) flusher.tell(new StoreFlusher.CompactionAccepted(entry.index()));
             // The Raft core waits for every conf change, even one that had no effect (thesis §4.1).
             if (entry.type() == Entry.Type.CONF_CHANGE) changed = state.membership();
             // A compaction begins after the next flush, and a new member needs a snapshot that lists it.
@@ -295,7 +312,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         if (next == null) return;
         long commitIndex =
                 committed.isEmpty() ? state.appliedIndex() : committed.getLast().index();
-        if (next.state().snapshotMetadata().index() > commitIndex) return;
+        long index = next.state().snapshotMetadata().index();
+        if (index > commitIndex || !checkPersisted(index)) return;
         replacement = null;
         install(next);
     }
@@ -306,17 +324,32 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         dependencies.listener().onEvent(new MemberEvent.SnapshotInstalled(wasCorrupt));
         membership = state.membership();
         term = state.appliedTerm();
-        pending.disableRetriesUpTo(term);
+        if (heldFlush != null) dropHeldFlush();
         // The flusher first finishes any flush in progress, which still writes to the replaced store.
         flusher.tell(new StoreFlusher.Replaced(replaced, snapshot.name()));
         dependencies.watchHub().tell(new WatchHub.Restored(state.store().revision()));
         owner.tell(new AppliedTo(state.appliedIndex(), membership));
+        respondFromSnapshot();
         releaseReads();
         getContext()
                 .getLog()
                 .atInfo()
                 .addKeyValue("snapshot-index", state.appliedIndex())
                 .log("applied snapshot"); // spec OP-89
+    }
+
+    /** The snapshot has the results of the commands to which clients have attached a request ID. */
+    private void respondFromSnapshot() {
+        List<Runnable> completions = new ArrayList<>();
+        List<Long> unanswered = new ArrayList<>();
+        for (long requestId : pending.disableRetriesUpTo(term)) {
+            var command = pending.command(requestId);
+            var result = command == null ? null : state.keptResult(command);
+            if (result == null) unanswered.add(requestId);
+            else prepareResponse(result, 0, completions);
+        }
+        completions.forEach(Runnable::run);
+        if (!unanswered.isEmpty()) owner.tell(new ResponsesMayBeLost(unanswered));
     }
 
     private void onReadAt(ReadAt read) {
@@ -347,13 +380,41 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         applyCommitted();
     }
 
+    private void onPersisted() {
+        awaitingPersisted = false;
+        installReplacementIfReady();
+        flushIfDue();
+        applyCommitted();
+    }
+
+    /** Returns whether the store on disk may contain the entry at {@code index}. If not, {@link Persisted} will follow. */
+    private boolean checkPersisted(long index) {
+        if (index <= state.persistedIndex()) return true;
+        if (!awaitingPersisted) owner.tell(new AwaitPersisted(index));
+        awaitingPersisted = true;
+        return false;
+    }
+
     private void flushIfDue() {
-        if (flushInProgress || (!flushDue && unflushed.usedBytes() <= FLUSH_BYTES)) return;
+        if (heldFlush != null && heldFlush.batch().isCanceled()) dropHeldFlush();
+        if (!flushInProgress && (flushDue || unflushed.usedBytes() > FLUSH_BYTES)) beginFlush();
+        if (heldFlush == null || !checkPersisted(heldFlush.snapshot().index())) return;
+        flusher.tell(heldFlush);
+        heldFlush = null;
+    }
+
+    private void dropHeldFlush() {
+        heldFlush = null;
+        flushInProgress = false;
+        flushDue = true;
+    }
+
+    private void beginFlush() {
         flushDue = false;
         var batch = state.beginFlush();
         if (batch == null) return;
         flushInProgress = true;
-        flusher.tell(new StoreFlusher.Flush(
-                batch, new SnapshotMetadata(state.appliedIndex(), state.appliedTerm(), membership), flushed));
+        heldFlush = new StoreFlusher.Flush(
+                batch, new SnapshotMetadata(state.appliedIndex(), state.appliedTerm(), membership), flushed);
     }
 }

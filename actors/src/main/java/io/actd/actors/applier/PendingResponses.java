@@ -6,6 +6,7 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.statemachine.CommandPayload;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -73,10 +74,11 @@ public final class PendingResponses {
         return true;
     }
 
-    /** Completes this request if it is still pending. */
-    public void complete(long requestId, Outcome outcome) {
+    /** Completes this request if it is still pending, and returns whether it was. */
+    public boolean complete(long requestId, Outcome outcome) {
         var callback = remove(requestId);
         if (callback != null) callback.complete(outcome);
+        return callback != null;
     }
 
     /** Removes a request and returns its callback, which the caller must complete; null if it is not pending. */
@@ -99,6 +101,13 @@ public final class PendingResponses {
     public boolean isProposedIn(long term, long requestId) {
         var pending = byRequestId.get(requestId);
         return pending != null && pending.term == term;
+    }
+
+    /** Returns the command of a pending request; null if it was registered without one. */
+    @Nullable
+    CommandPayload command(long requestId) {
+        var pending = byRequestId.get(requestId);
+        return pending == null ? null : pending.command;
     }
 
     /** Returns the command if {@link #isProposedIn} is true and it may be proposed again; otherwise null. */
@@ -124,12 +133,16 @@ public final class PendingResponses {
 
     /**
      * Keeps the commands submitted up to {@code term} from being proposed to a later leader, because an installed snapshot may contain
-     * their effects. They can still be resent to the same leader, which drops duplicates.
+     * their effects. They can still be resent to the same leader, which drops duplicates. Returns their request ids.
      */
-    public void disableRetriesUpTo(long term) {
-        for (var pending : byRequestId.values()) {
-            if (pending.term != 0 && pending.term <= term) pending.mayBeApplied = true;
-        }
+    List<Long> disableRetriesUpTo(long term) {
+        var requestIds = new ArrayList<Long>();
+        byRequestId.forEach((requestId, pending) -> {
+            if (pending.term == 0 || pending.term > term) return;
+            pending.mayBeApplied = true;
+            requestIds.add(requestId);
+        });
+        return requestIds;
     }
 
     /**

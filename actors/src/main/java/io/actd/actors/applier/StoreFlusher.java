@@ -47,10 +47,8 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     public record Flush(BufferedBackend.Flush batch, SnapshotMetadata snapshot, ActorRef<Flushed> replyTo)
             implements Command {}
 
-    /** A compaction was applied. Its records are removed after the next flush, when all of them are on disk. */
-    public enum CompactionAccepted implements Command {
-        INSTANCE
-    }
+    /** The entry at {@code index} was a compaction. Its records are removed once that entry is flushed. */
+    public record CompactionAccepted(long index) implements Command {}
 
     /** Runs the callback once no compaction is pending (spec C-3). */
     public record AfterCompaction(Runnable callback) implements Command {}
@@ -94,7 +92,9 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private final List<Runnable> waitingForCompaction = new ArrayList<>();
     private final List<AfterFlush> waitingForFlush = new ArrayList<>();
     private String currentName;
-    private boolean awaitingFlush;
+    /** The entry of the last compaction, until it is flushed; 0 afterwards. */
+    private long unflushedCompactionIndex;
+
     private boolean defragmenting;
     /** A flush that could not be written, because the index of its store was freed. */
     private @Nullable Flush unanswered;
@@ -155,7 +155,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private void handle(Command command) {
         switch (command) {
             case Flush flush -> onFlush(flush);
-            case CompactionAccepted accepted -> awaitingFlush = true;
+            case CompactionAccepted accepted -> unflushedCompactionIndex = accepted.index();
             case AfterCompaction after -> onAfterCompaction(after);
             case AfterFlush after -> {
                 waitingForFlush.add(after);
@@ -175,7 +175,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         unanswered = null;
         metrics.backendCommit(clock.nanoTime() - startNanos);
         flush.replyTo().tell(new Flushed(flush.snapshot()));
-        awaitingFlush = false;
+        if (flush.snapshot().index() >= unflushedCompactionIndex) unflushedCompactionIndex = 0;
         releaseFlushed();
         if (run == null) beginCompaction();
         defragmentIfWasted();
@@ -215,7 +215,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     }
 
     private void onAfterCompaction(AfterCompaction after) {
-        if (run == null && !awaitingFlush) after.callback().run();
+        if (run == null && unflushedCompactionIndex == 0) after.callback().run();
         else waitingForCompaction.add(after.callback());
     }
 
@@ -225,7 +225,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         var name = currentName;
         getContext().getExecutionContext().execute(() -> remove(replaced.previous(), name, log));
         currentName = replaced.name();
-        awaitingFlush = false;
+        unflushedCompactionIndex = 0;
         if (unanswered != null) unanswered.replyTo().tell(new Flushed(flushedSnapshot()));
         unanswered = null;
         getContext().stop(scrubber);
@@ -251,7 +251,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
             compactionStartNanos = clock.nanoTime();
             progress = null;
             onRemoveBatch();
-        } else if (!awaitingFlush) {
+        } else if (unflushedCompactionIndex == 0) {
             waitingForCompaction.forEach(Runnable::run);
             waitingForCompaction.clear();
         }

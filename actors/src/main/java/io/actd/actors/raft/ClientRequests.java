@@ -6,6 +6,8 @@ import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.api.AlarmRequest.AlarmAction;
+import io.actd.protocol.api.AlarmType;
 import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.Event;
@@ -77,7 +79,9 @@ final class ClientRequests {
     @Nullable
     Event takeConfChange(Raft raft) {
         var next = changes.next(raft);
-        return next == null ? null : new Event.Propose(Entry.Type.CONF_CHANGE, List.of(next));
+        if (next == null) return null;
+        pending.setProposalTerm(next.requestId(), raft.currentTerm());
+        return new Event.Propose(Entry.Type.CONF_CHANGE, List.of(next));
     }
 
     /** Proposes again the commands that were lost with leaders of earlier terms (§8), which is now certain. */
@@ -114,6 +118,22 @@ final class ClientRequests {
             dependencies.metrics().proposalFailed();
             pending.complete(requestId, Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
         }
+    }
+
+    /**
+     * Finds out which of these requests an installed snapshot has left without a response. The leader may still be holding
+     * some of them, or may not have received them. It appends a member's proposals in order, so those that are still
+     * pending after a later no-op will not be applied here. They fail with etcd's error for an unknown outcome.
+     */
+    void onResponsesMayBeLost(List<Long> requestIds) {
+        forwarded.resendAll(nanoTime());
+        var member = dependencies.proposals();
+        member.propose(member.alarmCommand(AlarmAction.GET, 0, AlarmType.NONE), outcome -> {
+            for (long requestId : requestIds) {
+                if (pending.complete(requestId, Outcome.failure(EtcdError.TIMEOUT_CONNECTION_LOST)))
+                    dependencies.metrics().proposalFailed();
+            }
+        });
     }
 
     // ---- dropped proposals

@@ -104,6 +104,11 @@ final class ForwardedProposals {
         for (var batch : lost.reversed()) resend(batch, nowNanos);
     }
 
+    /** Resends all batches, whether or not they are lost. */
+    void resendAll(long nowNanos) {
+        for (var batch : batches) resend(batch, nowNanos);
+    }
+
     private void resend(Batch batch, long nowNanos) {
         var commands = commands(batch.term, batch.requestIds);
         if (commands.isEmpty()) return; // some commands have completed, so the leader has the whole batch

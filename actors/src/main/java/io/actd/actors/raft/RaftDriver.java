@@ -46,6 +46,9 @@ final class RaftDriver {
     /** The peers that have asked for a snapshot, until it is sent. */
     private final Set<Long> corruptPeers = new HashSet<>();
 
+    /** The index that the applier is waiting to be persisted; {@link Long#MAX_VALUE} if there is none. */
+    private long awaitedIndex = Long.MAX_VALUE;
+
     private @Nullable Raft raft;
 
     RaftDriver(
@@ -118,6 +121,11 @@ final class RaftDriver {
             case RaftNode.FromApplier(Applier.AppliedTo applied) -> onApplied(applied);
             case RaftNode.FromApplier(Applier.TermStarted started) -> requests.onTermStarted(started.term());
             case RaftNode.FromApplier(Applier.StoreDurable durable) -> onStoreDurable(durable.snapshot());
+            case RaftNode.FromApplier(Applier.AwaitPersisted(long index)) -> {
+                awaitedIndex = index;
+                publishPersistedIndex();
+            }
+            case RaftNode.FromApplier(Applier.ResponsesMayBeLost(var ids)) -> requests.onResponsesMayBeLost(ids);
             case RaftNode.FromSender from -> onSnapshotSent(from.finished());
             case RaftNode.FromReceiver from -> feed(effects.installer.onOpenResponse(from.response()));
             case RaftNode.SnapshotAcknowledged acknowledged -> effects.senders.onAck(acknowledged.ack());
@@ -136,7 +144,16 @@ final class RaftDriver {
         var results = raft().on(event);
         // Publish first: this member must know its new status before its peers do.
         if (publisher.publish(raft())) requests.onLeaderElected();
+        publishPersistedIndex();
         effects.execute(results, status());
+    }
+
+    private void publishPersistedIndex() {
+        long index = raft().persistedIndex();
+        if (index != dependencies.state().persistedIndex()) dependencies.state().setPersistedIndex(index);
+        if (index < awaitedIndex) return;
+        awaitedIndex = Long.MAX_VALUE;
+        applier.tell(Applier.Persisted.INSTANCE);
     }
 
     // ---- leadership

@@ -3,6 +3,7 @@ package io.actd.actors.raft;
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.PeerConnections;
+import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.ApplierDependencies;
 import io.actd.actors.applier.PendingResponses;
@@ -21,6 +22,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * The settings and collaborators of a {@link RaftNode}.
  *
  * @param applier the dependencies of the node's applier, which the node shares
+ * @param proposals takes the commands that the node proposes itself
  * @param snapshots what a leader needs to send a snapshot
  * @param walReader reads entries that are no longer in memory
  * @param onStatus receives each new status, on the node's thread; must not block
@@ -30,6 +32,7 @@ public record RaftNodeDependencies(
         MemberConfig config,
         RaftConfig raft,
         ApplierDependencies applier,
+        ProposalApi proposals,
         PeerTransport peers,
         PeerConnections connections,
         SnapshotDependencies snapshots,

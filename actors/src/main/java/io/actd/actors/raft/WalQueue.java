@@ -111,8 +111,22 @@ final class WalQueue {
             open.hardState = hardState;
         }
         open.lastIds.add(persist.last());
-        open.thenSend.addAll(persist.thenSend());
+        for (var message : persist.thenSend()) {
+            // A batch that waits for a slow disk would otherwise release thousands of acknowledgements at once.
+            if (!open.thenSend.isEmpty() && supersedes(message, open.thenSend.getLast())) open.thenSend.removeLast();
+            open.thenSend.add(message);
+        }
         open.mustSync |= persist.mustSync();
+    }
+
+    private static boolean supersedes(Message later, Message earlier) {
+        return later instanceof Message.AppendEntriesResponse next
+                && earlier instanceof Message.AppendEntriesResponse previous
+                && !next.rejected()
+                && !previous.rejected()
+                && next.term() == previous.term()
+                && next.to() == previous.to()
+                && next.matchIndex() >= previous.matchIndex();
     }
 
     /**

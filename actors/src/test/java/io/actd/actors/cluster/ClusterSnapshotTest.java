@@ -1,5 +1,6 @@
 package io.actd.actors.cluster;
 
+import static io.actd.actors.cluster.TestCluster.MORE_THAN_KEPT;
 import static io.actd.actors.cluster.TestMember.awaitResult;
 import static io.actd.actors.cluster.TestMember.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,6 +14,7 @@ import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.persistence.testkit.FailpointSchedule.FailpointException;
 import io.actd.persistence.wal.WalFailpoints;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.CompactionRequest;
@@ -22,8 +24,6 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.raft.Message;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -37,7 +37,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A member that missed more entries than its peers' logs retain receives a snapshot (§7). */
 class ClusterSnapshotTest {
     private static final String VERSION = ServerVersion.CURRENT.toString();
-    private static final int MORE_THAN_KEPT = 1300;
     /** More puts than the log in memory keeps, but all of them are still in the log on disk. */
     private static final int LESS_THAN_ON_DISK = 800;
     /** The first chunk that is lost when a transfer stops halfway. */
@@ -48,35 +47,13 @@ class ClusterSnapshotTest {
 
     private final AtomicInteger chunks = new AtomicInteger();
 
-    /** Disconnects the peer for more than two quorum checks, after which no leader retains entries for it. */
-    private static void disconnect(TestCluster cluster, TestMember peer) {
-        var heartbeats = new AtomicInteger();
-        cluster.network.drop(message -> {
-            boolean dropped = message.from() == peer.id || message.to() == peer.id;
-            boolean heartbeat = message instanceof PeerMessage.Raft raft && raft.message() instanceof Message.Heartbeat;
-            if (dropped && heartbeat) heartbeats.incrementAndGet();
-            return dropped;
-        });
-        TestCluster.await("disconnected", () -> heartbeats.get() > 2 * cluster.electionTicks() + 5);
-    }
-
-    /** Writes in batches that are shorter than a segment of the log. */
-    private static void write(TestMember member, int puts) {
-        var responses = new ArrayList<CompletableFuture<Outcome>>();
-        for (int i = 0; i < puts; i++) {
-            responses.add(member.put("k" + i % 100, "v" + i));
-            if (i % 100 == 99) responses.forEach(TestMember::ok);
-        }
-        responses.forEach(TestMember::ok);
-    }
-
     @Test
     void followerLagsBeyondMemoryLog_catchesUpFromWal() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
-            disconnect(cluster, follower);
+            cluster.disconnect(follower);
             var leader = cluster.leaderAmong(cluster.without(follower));
-            write(leader, LESS_THAN_ON_DISK);
+            leader.write(LESS_THAN_ON_DISK);
             leader.awaitShortLog();
             heal(cluster);
             assertEquals("v799", follower.valueOf("k99"));
@@ -85,9 +62,9 @@ class ClusterSnapshotTest {
     }
 
     private static void leaveBehind(TestCluster cluster, TestMember peer) {
-        disconnect(cluster, peer);
+        cluster.disconnect(peer);
         var leader = cluster.leaderAmong(cluster.without(peer));
-        write(leader, MORE_THAN_KEPT);
+        leader.write(MORE_THAN_KEPT);
         leader.awaitShortLog();
     }
 
@@ -106,11 +83,11 @@ class ClusterSnapshotTest {
 
     /** Disconnects the peer while the store grows to a dozen chunks. */
     private static void leaveFarBehind(TestCluster cluster, TestMember peer) {
-        disconnect(cluster, peer);
+        cluster.disconnect(peer);
         var leader = cluster.leaderAmong(cluster.without(peer));
         var value = "v".repeat(1 << 16);
         for (int i = 0; i < 48; i++) ok(leader.put("large" + i, value));
-        write(leader, MORE_THAN_KEPT);
+        leader.write(MORE_THAN_KEPT);
         leader.awaitShortLog();
     }
 
@@ -239,7 +216,7 @@ class ClusterSnapshotTest {
     void memberJoinsAfterLogCompaction_getsSnapshot() { // spec OP-36
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
-            write(leader, MORE_THAN_KEPT);
+            leader.write(MORE_THAN_KEPT);
             leader.awaitShortLog();
             heal(cluster);
             ok(leader.change(new MemberChange.Add(Member.newBuilder()
@@ -267,7 +244,7 @@ class ClusterSnapshotTest {
             var follower = cluster.follower();
             var others = cluster.without(follower);
             cluster.isolate(follower);
-            write(cluster.leaderAmong(others), MORE_THAN_KEPT);
+            cluster.leaderAmong(others).write(MORE_THAN_KEPT);
             for (var other : others) {
                 other.stop();
                 cluster.network.close(other.id);
@@ -291,7 +268,7 @@ class ClusterSnapshotTest {
                     message -> message.to() == follower.id
                             && message instanceof PeerMessage.Raft raft
                             && raft.message() instanceof Message.AppendEntries);
-            write(leader, MORE_THAN_KEPT);
+            leader.write(MORE_THAN_KEPT);
             leader.awaitShortLog();
             heal(cluster);
             assertEquals("v1299", follower.valueOf("k99"));
@@ -310,7 +287,7 @@ class ClusterSnapshotTest {
                     request.setCompaction(CompactionRequest.newBuilder().setRevision(600))));
             heal(cluster);
             for (int round = 0; round < 10; round++) {
-                write(leader, 50);
+                leader.write(50);
                 long revision = leader.api().state().store().revision() - 20;
                 ok(leader.propose(request ->
                         request.setCompaction(CompactionRequest.newBuilder().setRevision(revision))));
@@ -393,6 +370,18 @@ class ClusterSnapshotTest {
             assertEquals(revision, stored.getModRevision());
             assertEquals(1, stored.getVersion());
             assertTrue(chunks.get() > 0);
+        }
+    }
+
+    // The request timeout would report another error, because the follower hears the leader all the time.
+    @Test
+    @Tag("slow")
+    void writeReachesItsFollowerInASnapshot_failsWithUnknownOutcomeAndIsAppliedOnce() {
+        try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(3))) {
+            var put = cluster.writeIntoSnapshot(follower -> follower.put("once", "v"));
+            TestMember.assertRejected(EtcdError.TIMEOUT_CONNECTION_LOST, put);
+            var stored = ok(RangeResponse.class, cluster.leader().get("once")).getKvs(0);
+            assertEquals(1, stored.getVersion());
         }
     }
 

@@ -3,6 +3,7 @@ package io.actd.actors.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.typesafe.config.ConfigFactory;
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
@@ -10,11 +11,14 @@ import io.actd.actors.member.MemberConfigBuilder;
 import io.actd.actors.member.MemberExtensions;
 import io.actd.actors.peer.InMemoryNetwork;
 import io.actd.actors.peer.PeerConfig;
+import io.actd.actors.peer.PeerMessage;
 import io.actd.persistence.testkit.PausableClock;
 import io.actd.protocol.Feature;
+import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.Member;
+import io.actd.raft.Message;
 import io.actd.testkit.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,8 +29,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -37,6 +44,8 @@ import java.util.stream.LongStream;
  */
 public final class TestCluster implements AutoCloseable {
     public static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
+    /** More puts than the log on disk keeps for a disconnected peer. */
+    static final int MORE_THAN_KEPT = 1300;
     /** For tests that need time to pass, but no election. */
     private static final Duration LONG_ELECTION_TIMEOUT = Duration.ofSeconds(3);
 
@@ -289,6 +298,40 @@ public final class TestCluster implements AutoCloseable {
 
     void isolate(TestMember one) {
         network.isolate(one.id);
+    }
+
+    /** Disconnects the peer for more than two quorum checks, after which no leader retains entries for it. */
+    void disconnect(TestMember peer) {
+        var heartbeats = new AtomicInteger();
+        network.drop(message -> {
+            boolean dropped = message.from() == peer.id || message.to() == peer.id;
+            if (dropped && isHeartbeat(message)) heartbeats.incrementAndGet();
+            return dropped;
+        });
+        await("disconnected", () -> heartbeats.get() > 2 * electionTicks() + 5);
+    }
+
+    private static boolean isHeartbeat(PeerMessage message) {
+        return message instanceof PeerMessage.Raft(Message.Heartbeat heartbeat);
+    }
+
+    /** Sends a write through a follower, which receives it only as part of a snapshot. Returns its pending response. */
+    public CompletableFuture<Outcome> writeIntoSnapshot(Function<TestMember, CompletableFuture<Outcome>> write) {
+        var leader = leader();
+        var follower = follower();
+        disconnect(follower);
+        network.drop(message -> message.from() == follower.id
+                ? !(message instanceof PeerMessage.Raft(Message.ForwardedProposal proposal))
+                : message.to() == follower.id && !isHeartbeat(message));
+        await("a leader", () -> follower.api().status().hasLeader());
+        long revision = leader.api().state().store().revision();
+        var response = write.apply(follower);
+        await("applied", () -> leader.api().state().store().revision() > revision);
+        leader.write(MORE_THAN_KEPT);
+        leader.awaitShortLog();
+        network.heal();
+        follower.awaitEvents(1, MemberEvent.SnapshotInstalled.class);
+        return response;
     }
 
     public static void await(String what, BooleanSupplier condition) {

@@ -67,6 +67,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -199,7 +200,12 @@ public final class TestMember {
                 && !system.getWhenTerminated().toCompletableFuture().isDone();
     }
 
+    /** Waits for the WAL first, so that the stop flushes what the member has applied. */
     public void stop() {
+        var api = opened.getNow(null);
+        if (api != null && isUp())
+            TestCluster.await(
+                    "the WAL", () -> api.state().persistedIndex() >= api.state().appliedIndex());
         awaitResult(stopLater());
         awaitExit();
     }
@@ -249,6 +255,16 @@ public final class TestMember {
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(ByteString.copyFromUtf8(value))
                 .setLease(lease)));
+    }
+
+    /** Writes in batches that are shorter than a segment of the log. */
+    void write(int puts) {
+        var responses = new ArrayList<CompletableFuture<Outcome>>();
+        for (int i = 0; i < puts; i++) {
+            responses.add(put("k" + i % 100, "v" + i));
+            if (i % 100 == 99) responses.forEach(TestMember::ok);
+        }
+        responses.forEach(TestMember::ok);
     }
 
     /** A linearizable get; the value, empty if there is none. */
@@ -436,7 +452,7 @@ public final class TestMember {
         return response.orTimeout(SECONDS, TimeUnit.SECONDS).join();
     }
 
-    static <T extends Message> T ok(Class<T> type, CompletableFuture<Outcome> response) {
+    public static <T extends Message> T ok(Class<T> type, CompletableFuture<Outcome> response) {
         Outcome outcome = awaitResult(response);
         return type.cast(assertInstanceOf(Outcome.Success.class, outcome, outcome::toString)
                 .response());

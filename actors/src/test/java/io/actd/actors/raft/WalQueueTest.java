@@ -63,6 +63,18 @@ class WalQueueTest {
         assertEquals(List.of(vote), queue.onPersisted(1).thenSend());
     }
 
+    @Test
+    void acknowledgementsInOneBatch_onlyTheLastOfEachTermIsSent() {
+        var acks = List.of(ack(3, 1), ack(3, 2), ack(4, 2), ack(4, 3));
+        for (var ack : acks) queue.add(new Effect.Persist(null, List.of(), EntryId.ZERO, true, List.of(ack)));
+        queue.writeNext();
+        assertEquals(List.of(ack(3, 2), ack(4, 3)), queue.onPersisted(1).thenSend());
+    }
+
+    private static Message ack(long term, long index) {
+        return new Message.AppendEntriesResponse(1, 2, term, index, false, EntryId.ZERO);
+    }
+
     // The batch has only the snapshot record and the commit index that validates it, so a torn write cannot keep
     // anything else.
     @Test

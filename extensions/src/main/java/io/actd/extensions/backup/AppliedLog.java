@@ -8,7 +8,6 @@ import io.actd.protocol.extension.ReadLogResponseOrBuilder;
 import io.actd.raft.Entry;
 import io.actd.raft.Payload;
 import io.actd.statemachine.CommandPayload;
-import io.actd.statemachine.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -20,14 +19,12 @@ import java.util.List;
 public final class AppliedLog {
     private static final int PAGE_BYTES = 1 << 20;
 
-    private final StateMachine state;
     private final Wal wal;
     private final WalEntryReader reader;
     private final long incarnation;
 
     /** Creates the reader for a member of the cluster incarnation with this ID. It needs no closing. */
-    AppliedLog(StateMachine state, Wal wal, long incarnation) {
-        this.state = state;
+    AppliedLog(Wal wal, long incarnation) {
         this.wal = wal;
         this.reader = new WalEntryReader(wal);
         this.incarnation = incarnation;
@@ -36,12 +33,12 @@ public final class AppliedLog {
     /**
      * Returns the response without its header. Blocking I/O.
      *
+     * @param applied the last entry to read, which must be applied and durable in the WAL
+     * @param revision a revision that the log up to that entry includes
      * @throws UncheckedIOException if the disk fails, or the WAL releases the entries meanwhile
      */
-    synchronized ReadLogResponse.Builder read(long afterIndex) {
+    synchronized ReadLogResponse.Builder read(long afterIndex, long applied, long revision) {
         wal.retainSegments();
-        long revision = state.appliedRevision(); // before the index, which then includes it
-        long applied = state.appliedIndex();
         var page = ReadLogResponse.newBuilder().setIncarnation(incarnation);
         try {
             var entries = afterIndex > 0 && afterIndex < applied

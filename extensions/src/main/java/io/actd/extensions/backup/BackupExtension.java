@@ -13,7 +13,6 @@ public final class BackupExtension implements Extension {
     public void setUp(MemberSetup setup) {
         var log = new CompletableFuture<AppliedLog>();
         setup.onOpened(member -> log.complete(new AppliedLog(
-                member.api().state(),
                 WalExtension.get(member.system()).wal(),
                 member.api().disk().incarnation().id())));
         var publisher = setup.eventPublisher();

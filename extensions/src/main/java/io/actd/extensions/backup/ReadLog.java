@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.pekko.Done;
 
 /**
  * Returns a page of the entries that this member has applied, for a continuous backup. If the request tells the age of the backup, the
@@ -32,9 +33,17 @@ public record ReadLog(ReadLogRequest request, Supplier<AppliedLog> log, Consumer
     @Override
     public CompletionStage<ReadLogResponse> execute(Call call) {
         if (request.hasBackupAgeMillis()) publisher.accept(request);
-        var page = log.get().read(request.getAfterIndex());
-        return CompletableFuture.completedFuture(
-                page.setHeader(call.member().header(call.member().state().appliedRevision()))
-                        .build());
+        var member = call.member();
+        long revision = member.state().appliedRevision(); // before the index, which then includes it
+        long applied = member.state().appliedIndex();
+        Supplier<ReadLogResponse> read = () -> log.get()
+                .read(request.getAfterIndex(), applied, revision)
+                .setHeader(member.header(member.state().appliedRevision()))
+                .build();
+        if (applied <= member.state().persistedIndex()) return CompletableFuture.completedFuture(read.get());
+        // The last applied entries are not in the WAL yet. They are after a flush, which waits for the WAL.
+        var flushed = new CompletableFuture<Done>();
+        member.afterFlush(() -> flushed.complete(Done.getInstance()));
+        return flushed.thenApplyAsync(done -> read.get(), call.executor(Work.PAGE));
     }
 }

@@ -108,7 +108,9 @@ public final class Tracing implements AutoCloseable {
         var call = inFlight.isEmpty() ? null : inFlight.remove(requestId);
         if (call == null) return;
         long now = System.nanoTime();
-        call.applied(persisted.timeOf(index, now), committed.timeOf(index, now), now);
+        long committedAt = committed.timeOf(index, now);
+        // The call does not wait for the local WAL once the other members have committed its entry.
+        call.applied(Math.min(persisted.timeOf(index, now), committedAt), committedAt, now);
     }
 
     /** Flushes the remaining spans, waiting at most 500 ms for the collector. */

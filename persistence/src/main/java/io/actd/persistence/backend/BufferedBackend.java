@@ -3,9 +3,11 @@ package io.actd.persistence.backend;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.actd.persistence.environment.Failpoints;
+import io.actd.raft.invariant.Invariant;
 import java.util.ArrayList;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -157,11 +159,12 @@ public final class BufferedBackend implements AutoCloseable {
     /**
      * Moves the buffered revisions to the backend in the middle of a command, so that a large command needs no large
      * buffer. They are {@link Backend#stage staged}: a crash before the next flush still loses the whole command. The
-     * caller must buffer at least one more revision before that flush. Writer thread only; blocking I/O.
+     * caller must buffer at least one more revision before that flush. A flush that has begun must be written first, and
+     * is {@linkplain Flush#isCanceled canceled} if it may not run yet. Writer thread only; blocking I/O.
      */
     public void spill() {
         var inFlight = buffers.flushing;
-        if (inFlight != null) inFlight.run();
+        if (inFlight != null) inFlight.runOrCancel();
         var last = buffers.pending.forEachRevisionBatch(delegate::stage);
         if (!last.isEmpty() && delegate.stage(last)) buffers = new Buffers(buffers.pending.withoutRevisions(), null);
     }
@@ -172,17 +175,23 @@ public final class BufferedBackend implements AutoCloseable {
         return stored != null ? stored : RecordBlock.read(scan(Bucket.KEY, from, to));
     }
 
+    /** Begins a flush that may run at any time. */
+    public @Nullable Flush beginFlush() {
+        return beginFlush(() -> true);
+    }
+
     /**
      * Moves everything buffered so far into a flush batch. Must be called between two commands.
      *
+     * @param mayRun whether the batch may become durable. Once it is true, it must remain so
      * @return null if nothing is buffered
      * @throws IllegalStateException if the previous flush has not completed
      */
-    public @Nullable Flush beginFlush() {
+    public @Nullable Flush beginFlush(BooleanSupplier mayRun) {
         var current = buffers;
         if (current.flushing != null) throw new IllegalStateException("the previous flush has not completed");
         if (current.pending.isEmpty()) return null;
-        var flush = new Flush(current.pending);
+        var flush = new Flush(current.pending, mayRun);
         buffers = new Buffers(new WriteBuffer(), flush);
         return flush;
     }
@@ -217,19 +226,40 @@ public final class BufferedBackend implements AutoCloseable {
     /** A batch of buffered records that is being written to the backend. */
     public final class Flush implements Runnable {
         private final WriteBuffer buffer;
+        private final BooleanSupplier mayRun;
         /** The part of the buffer that the backend's size already includes. */
         private volatile long stagedBytes;
 
         private boolean started;
         private boolean done;
 
-        Flush(WriteBuffer buffer) {
+        /** Writer thread only. */
+        private boolean canceled;
+
+        Flush(WriteBuffer buffer, BooleanSupplier mayRun) {
             this.buffer = buffer;
+            this.mayRun = mayRun;
+        }
+
+        /** Returns whether the records are back in the buffer, so that this batch must not run. Writer thread only. */
+        public boolean isCanceled() {
+            return canceled;
+        }
+
+        private void runOrCancel() {
+            if (mayRun.getAsBoolean()) {
+                run();
+                return;
+            }
+            canceled = true;
+            buffer.addAll(buffers.pending);
+            buffers = new Buffers(buffer, null);
         }
 
         /** Writes and syncs the batch; afterwards the backend serves its records. Idempotent. */
         @Override
         public synchronized void run() {
+            Invariant.check(!canceled && mayRun.getAsBoolean(), "flushed-not-beyond-wal", canceled);
             started = true;
             if (done) return;
             failpoints.hit("backend-before-flush");

@@ -87,6 +87,13 @@ final class WriteBuffer {
         lazyHeapBytes.addAndGet(records.heapBytes() + BATCH_HEAP_BYTES);
     }
 
+    /** Adds the records of a buffer that was written after this one. Writer only. */
+    void addAll(WriteBuffer later) {
+        for (var record : later.toBatch().mutations())
+            put(record.bucket(), record.key(), record.value() == null ? DELETED : record.value());
+        later.lazy.forEach(this::add);
+    }
+
     boolean hasLazyRecords() {
         return !lazy.isEmpty();
     }

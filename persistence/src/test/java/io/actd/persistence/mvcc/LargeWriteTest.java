@@ -1,5 +1,6 @@
 package io.actd.persistence.mvcc;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -114,6 +115,26 @@ final class LargeWriteTest {
         crash();
         assertEquals(1, store.keyCount());
         assertEquals(hash, store.hashKv(0).hash());
+    }
+
+    @Test
+    void spillWhileAFlushMayNotRun_cancelsItAndKeepsItsRecordsForTheNext() {
+        fill(2000, 10000);
+        put("other");
+        backend.put(Bucket.LEASE, new byte[] {1}, new byte[] {2});
+        var held = Objects.requireNonNull(backend.beginFlush(() -> false));
+        deleteAll();
+        assertTrue(held.isCanceled());
+        try (var view = backend.flushedView();
+                var leases = view.scan(Bucket.LEASE, new byte[0], null)) {
+            assertFalse(leases.next());
+        }
+        int hash = backend.hash();
+        flush();
+        crash();
+        assertEquals(1, store.keyCount());
+        assertArrayEquals(new byte[] {2}, backend.get(Bucket.LEASE, new byte[] {1}));
+        assertEquals(hash, backend.hash());
     }
 
     @LongAndShortKeys

@@ -8,6 +8,8 @@ public enum CoverageEvent {
     ENTRIES_REPLACED,
     /** A snapshot from the leader replaced a follower's log (§7). */
     SNAPSHOT_INSTALLED,
+    /** A member applied an entry that it had not begun to write to its WAL. */
+    APPLIED_AHEAD_OF_WAL,
     /** A member loaded its key index from a checkpoint. */
     STARTED_FROM_CHECKPOINT,
     /** A member that had started from a checkpoint found a damaged value. */

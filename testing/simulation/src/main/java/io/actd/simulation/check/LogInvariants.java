@@ -90,10 +90,12 @@ final class LogInvariants {
             inFlight = null;
         }
 
-        /** A member applies only entries of its own log, so that a crash cannot undo a response to a client (D2). */
+        /** The only member applies only durable entries, so that a crash cannot undo a response to a client (D2). */
         void onApplied(EntryId entry) {
             if (!resumed) resume();
-            if (!written.covers(entry))
+            if (logs.size() > 1) {
+                if (!written.covers(entry)) appliedAhead++;
+            } else if (!written.covers(entry))
                 onViolation.accept("WRITTEN_BEFORE_APPLIED " + Long.toHexString(member) + " has applied " + entry
                         + " with a " + written);
             else if (inFlight != null && inFlight.entries().stream().anyMatch(e -> e.id().equals(entry))) markDurable();
@@ -133,6 +135,7 @@ final class LogInvariants {
 
     private long replaced;
     private long installed;
+    private long appliedAhead;
 
     LogInvariants(Consumer<String> onViolation) {
         this.onViolation = onViolation;
@@ -148,7 +151,7 @@ final class LogInvariants {
 
     /** Forgets the member's log. */
     void onDiskReplaced(long member) {
-        logs.remove(member);
+        logs.put(member, new MemberLog(member));
     }
 
     void onStart(long member) {
@@ -174,6 +177,7 @@ final class LogInvariants {
     void addTo(Map<CoverageEvent, Long> coverage) {
         coverage.put(CoverageEvent.ENTRIES_REPLACED, replaced);
         coverage.put(CoverageEvent.SNAPSHOT_INSTALLED, installed);
+        coverage.put(CoverageEvent.APPLIED_AHEAD_OF_WAL, appliedAhead);
     }
 
     void onAcknowledged(AppendEntriesResponse response) {

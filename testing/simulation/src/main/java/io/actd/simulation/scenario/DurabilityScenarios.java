@@ -168,6 +168,19 @@ final class DurabilityScenarios {
         all.add("D20", "a disk is full for a while")
                 .rounds(8_000, new Step(0, Kind.DISK_FULL, RANDOM_HOST, 3_000, 1 << 12))
                 .requires(fault(Kind.DISK_FULL));
+        all.add("slow-wal", "a member applies entries that its slow WAL does not have yet, and loses power")
+                .clients(5, Mix.WRITES, 15)
+                .compactsEvery(700)
+                .rounds(
+                        6_000,
+                        new Step(0, Kind.SLOW_DISK, RANDOM_HOST, 4_000, 600),
+                        crashAt(1_000, RANDOM_HOST, "backend-after-flush", true),
+                        new Step(4_000, Kind.POWER_LOSS, RANDOM_HOST))
+                .rounds(
+                        9_000,
+                        new Step(0, Kind.SLOW_DISK, RANDOM_HOST, 3_000, 3_000),
+                        new Step(2_000, Kind.POWER_LOSS_OF_ALL, RANDOM_HOST))
+                .requires(event(CoverageEvent.APPLIED_AHEAD_OF_WAL), crash("backend-after-flush"));
         all.add("checkpoint", "crashes while a checkpoint of the key index is written, between compactions")
                 .clients(4, Mix.WRITES, 15)
                 .compactsEvery(1_500)
