@@ -2,6 +2,7 @@ package io.actd.persistence.wal;
 
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Failpoints;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * The segments on disk: released ones that wait to be purged, followed by those that are still needed and therefore
  * locked (spec FM-27, FM-28).
  */
-final class SegmentList {
+final class SegmentList implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(Wal.class);
 
     /** The limit for segments that are retained only for lagging peers, unless a snapshot is larger. */
@@ -115,7 +116,8 @@ final class SegmentList {
         }
     }
 
-    void close() throws IOException {
+    @Override
+    public void close() throws IOException {
         for (var segment : locked) segment.file().close();
     }
 }

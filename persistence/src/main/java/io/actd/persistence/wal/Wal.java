@@ -207,13 +207,12 @@ public final class Wal implements AutoCloseable {
     /** Makes the last commit index durable and unlocks the files. Idempotent. */
     @Override
     public synchronized void close() {
-        try {
+        try (segments) {
             if (usable) {
                 usable = false;
                 segments.tail().file().sync();
                 preallocator.close();
             }
-            segments.close();
         } catch (IOException e) {
             throw new WalWriteException("close", segments.tail().path(), e);
         }
