@@ -16,7 +16,7 @@ public record ServerVersion(int major, int minor, int level, String release) imp
     public static final String ETCD = "3.7.4";
 
     /** The release of actd. */
-    public static final String ACTD = "0.2.0";
+    public static final String ACTD = "0.3.0";
 
     /** The cluster version until the versions of all members are known (spec MT-17). */
     public static final ServerVersion LOWEST = new ServerVersion(3, 0);
