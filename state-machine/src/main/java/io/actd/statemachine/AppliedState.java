@@ -140,6 +140,15 @@ final class AppliedState implements State {
      * @throws RequestException if it is rejected
      */
     Result execute(Command command, InternalRaftRequest entry) {
+        var caller = check(command, entry);
+        return applyFrom(0, entry, passed -> {
+            RequestException.throwIfError(alarms.check(command.policy().blockedBy()));
+            return apply(evaluate(command, passed, caller));
+        });
+    }
+
+    /** Runs the checks that also apply to a retry, and returns the caller's permissions. Throws {@link RequestException}. */
+    Permissions check(Command command, InternalRaftRequest entry) {
         var alarm = alarms.check(command.policy().blockedBy());
         // A retry needs no space, so a step may answer it during NOSPACE.
         boolean mayBeRetry = !entry.getClientRequestId().isEmpty();
@@ -148,10 +157,7 @@ final class AppliedState implements State {
                 new AuthInfo(entry.getHeader().getUsername(), entry.getHeader().getAuthRevision());
         var caller = new AuthChecks(auth.current(), () -> user, leases, AuthChecks.Mode.FULL);
         if (auth.current().enabled()) command.authorize(caller, this);
-        return applyFrom(0, entry, passed -> {
-            RequestException.throwIfError(alarm);
-            return apply(evaluate(command, passed, caller));
-        });
+        return caller;
     }
 
     /** Runs the steps from this position on, each around the next, and the command inside the last. */

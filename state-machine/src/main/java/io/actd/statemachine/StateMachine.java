@@ -34,6 +34,7 @@ import io.actd.statemachine.operation.State;
 import io.actd.statemachine.range.ResponseHeaders;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -376,21 +377,22 @@ public final class StateMachine implements AutoCloseable {
         return readTables(state -> state.steps.stream().anyMatch(step -> step.hasResult(state, entry)));
     }
 
-    /** Returns the result with which a step would answer this command without running it, or null. Writer thread only. */
-    public @Nullable ApplyResult keptResult(CommandPayload command) {
+    /**
+     * Returns the result with which a step would answer this command without running it. Writer thread only.
+     *
+     * @return null if there is none, or if the command would be rejected now, which says nothing about its first attempt
+     */
+    public @Nullable ApplyResult keptResult(CommandPayload payload) {
         var state = current;
-        var entry = CommandPayload.decode(command);
-        for (var step : state.steps) {
-            if (!step.hasResult(state, entry)) continue;
-            return execute(
-                    command.requestId(),
-                    0,
-                    "",
-                    () -> step.apply(state, entry, passed -> {
-                        throw new IllegalStateException("a step has lost a result");
-                    }));
+        var entry = CommandPayload.decode(payload);
+        if (state.steps.stream().noneMatch(step -> step.hasResult(state, entry))) return null;
+        var command = Objects.requireNonNull(Commands.decode(entry, options.extensions()));
+        try {
+            state.check(command, entry);
+        } catch (RequestException rejected) {
+            return null;
         }
-        return null;
+        return execute(payload.requestId(), 0, "", () -> state.execute(command, entry));
     }
 
     /**

@@ -129,6 +129,7 @@ final class ClientRequests {
         forwarded.resendAll(nanoTime());
         var member = dependencies.proposals();
         member.propose(member.alarmCommand(AlarmAction.GET, 0, AlarmType.NONE), outcome -> {
+            if (outcome instanceof Outcome.Failure) return; // the requests may still be applied, or else time out
             for (long requestId : requestIds) {
                 if (pending.complete(requestId, Outcome.failure(EtcdError.TIMEOUT_CONNECTION_LOST)))
                     dependencies.metrics().proposalFailed();
