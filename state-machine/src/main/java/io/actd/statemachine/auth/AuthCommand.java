@@ -7,7 +7,6 @@ import io.actd.protocol.api.AuthDisableRequest;
 import io.actd.protocol.api.AuthDisableResponse;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthEnableResponse;
-import io.actd.raft.Effect;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;

@@ -15,7 +15,6 @@ import io.actd.protocol.api.AuthRoleGrantPermissionResponse;
 import io.actd.protocol.api.AuthRoleRevokePermissionRequest;
 import io.actd.protocol.api.AuthRoleRevokePermissionResponse;
 import io.actd.protocol.auth.Role;
-import io.actd.raft.Effect;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import java.util.Comparator;

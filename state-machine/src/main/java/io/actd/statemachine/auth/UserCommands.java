@@ -16,7 +16,6 @@ import io.actd.protocol.api.AuthUserGrantRoleResponse;
 import io.actd.protocol.api.AuthUserRevokeRoleRequest;
 import io.actd.protocol.api.AuthUserRevokeRoleResponse;
 import io.actd.protocol.auth.User;
-import io.actd.raft.Effect;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import java.util.ArrayList;
