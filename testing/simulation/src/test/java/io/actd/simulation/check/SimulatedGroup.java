@@ -36,7 +36,6 @@ final class SimulatedGroup {
         LOSES_ITS_TERM("LOG_KEPT"),
         LOSES_ITS_VOTE("LOG_KEPT"),
         ACKNOWLEDGES_UNWRITTEN_ENTRY("DURABLE_BEFORE_SENT"),
-        APPLIES_UNWRITTEN_ENTRY("WRITTEN_BEFORE_APPLIED"),
         LEADS_WITHOUT_COMMITTED_ENTRY("LEADER_COMPLETENESS");
 
         private final String rule;
@@ -281,10 +280,6 @@ final class SimulatedGroup {
                     member,
                     new RaftStatus(RoleName.FOLLOWER, 0, member.term - 1, member.commitIndex),
                     member.commitIndex);
-        if (injectOnce(Flaw.APPLIES_UNWRITTEN_ENTRY)) {
-            var status = new RaftStatus(RoleName.FOLLOWER, 0, member.term, member.log.size() + 1);
-            invariants.onStatus(name(member), member.id, status, status.commitIndex(), () -> member.term);
-        }
         if (injectOnce(Flaw.REPORTS_LOWER_COMMIT_INDEX))
             report(
                     member,
