@@ -55,7 +55,7 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--seconds",
             description =
-                    "of a round (default: 5; with --kubernetes 10, --fairness 6, --start 6 for idle and 25 for puts), or of the load of --large (default: 1800)")
+                    "of a round (default: 5; with --kubernetes 10, --fairness 6, --start 6 for idle, 30 for cluster and 25 for puts), or of the load of --large (default: 1800)")
     private Optional<Integer> secondsOption = Optional.empty();
 
     @Option(
@@ -90,7 +90,7 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--start",
             description =
-                    "measure new members instead (needs Go). --only selects from idle (start time and RSS of one) and puts (on three)")
+                    "measure new members instead (needs Go). --only selects from idle (start time and RSS of one), cluster (CPU time of three idle members) and puts (on three)")
     private boolean start;
 
     @Option(
@@ -211,6 +211,8 @@ public final class Bench implements Callable<Integer> {
             var benchmark = new StartBenchmark(startActd, startEtcd);
             if (only.matcher("idle").find())
                 results.add("start-idle", benchmark.idleMember(roundsOption.orElse(3), secondsOption.orElse(6)));
+            if (only.matcher("cluster").find())
+                results.add("start-idle-cluster", benchmark.idleCluster(secondsOption.orElse(30)));
             if (only.matcher("puts").find()) results.add("start-puts", benchmark.firstPuts(secondsOption.orElse(25)));
         } else {
             try (var ours = startActd.start(members);
@@ -221,6 +223,7 @@ public final class Bench implements Callable<Integer> {
                 else compareRequests(ours, theirs, results);
             }
         }
+        results.summarize();
         results.print(out);
         return 0;
     }
@@ -284,6 +287,7 @@ public final class Bench implements Callable<Integer> {
                 }
             }
         }
+        new ResultsFile(Path.of(""), flags.isEmpty() && !noWrite).summarize();
         out.print("\n" + results.tables(other()));
         ServerUnderTest.delete(workDir);
     }

@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.FormatMethod;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
@@ -32,35 +31,30 @@ final class Chart {
 
     private Chart() {}
 
-    /** Draws each workload's CPU time and memory, relative to etcd's. Both tables have the same workloads. */
-    static String ratios(Table steady, Table first) {
+    /** Draws a bar for each ratio of actd to etcd, on a logarithmic axis. Its colour is that of the server that needs less. */
+    static String ratios(List<String> titles, List<String> cells) {
         var chart = new Chart();
-        var workloads = steady.column("workload");
-        chart.add("<text x='890' y='20' text-anchor='end'>lower is better</text>");
-        chart.add("<g transform='translate(0 %d)'>", MARGIN + 10);
-        for (int i = 0; i < workloads.size(); i++) {
-            chart.add("<text x='170' y='%d' text-anchor='end'>%s</text>", i * BAR_PITCH + 18, workloads.get(i));
-        }
-        chart.bars(180, "CPU per operation, steady state", steady.column(Comparison.CPU));
-        chart.bars(420, "CPU per operation, after a start", first.column(Comparison.CPU));
-        chart.bars(660, "peak RSS, steady state", steady.column(Comparison.RSS));
+        int height = titles.size() * BAR_PITCH;
+        chart.add("<g transform='translate(660 %d)'>", MARGIN);
+        chart.add("<text x='-10' y='-8' text-anchor='end' fill='%s'>actd needs less</text>", ACTD);
+        chart.add("<text x='10' y='-8' text-anchor='start' fill='%s'>etcd needs less</text>", ETCD);
+        for (int i = 0; i < titles.size(); i++) chart.bar(i * BAR_PITCH, titles.get(i), Comparison.ratio(cells.get(i)));
+        chart.add("<path d='M0 0v%d' stroke='black'/>", height);
+        chart.add("<text y='%d'>the same; logarithmic scale</text>", height + 16);
         chart.add("</g>");
-        return chart.svg(900, MARGIN + 35 + workloads.size() * BAR_PITCH);
+        return chart.svg(900, MARGIN + height + 30);
     }
 
-    private void bars(int left, String title, List<String> cells) {
-        var ratios = cells.stream().mapToDouble(Comparison::ratio).toArray();
-        double unit = 180 / Arrays.stream(ratios).reduce(1, Math::max);
-        int height = ratios.length * BAR_PITCH;
-        add("<g transform='translate(%d 0)' text-anchor='start'>", left);
-        add("<text y='-12' font-weight='bold'>%s</text>", title);
-        for (int i = 0; i < ratios.length; i++) {
-            add("<rect y='%d' width='%.0f' height='18' fill='%s'/>", i * BAR_PITCH + 5, ratios[i] * unit, ACTD);
-            add("<text x='%.0f' y='%d'>%.2f×</text>", Math.max(1, ratios[i]) * unit + 6, i * BAR_PITCH + 18, ratios[i]);
-        }
-        add("<path d='M%.0f 0v%d' stroke='%s' stroke-width='2'/>", unit, height, ETCD);
-        add("<text x='%.0f' y='%d' fill='%s' text-anchor='middle'>etcd = 1</text>", unit, height + 14, ETCD);
-        add("</g>");
+    private void bar(int top, String title, double ratio) {
+        double end = Math.clamp(Math.log10(ratio) * 110, -290, 180);
+        boolean less = ratio < 1;
+        add(
+                "<text x='-640' y='%d' text-anchor='start'>%s</text>",
+                top + 18, title.substring(0, title.lastIndexOf(',')));
+        add(
+                "<rect x='%.0f' y='%d' width='%.0f' height='18' fill='%s'/>",
+                Math.min(0, end), top + 5, Math.abs(end), less ? ACTD : ETCD);
+        add("<text x='%.0f' y='%d'>%s×</text>", end + (less ? -28 : 22), top + 18, StoreSizeResults.round(ratio, 2));
     }
 
     /** Draws each panel with its own linear axes, which begin at 0. */

@@ -65,7 +65,6 @@ record KubernetesBenchmark(Path pki, int members, SteadyState steadyState) {
                     .compare(load.name(), () -> laterRound(load, ours), () -> laterRound(load, theirs));
             results.add("kubernetes-" + members + "-steady", steady.table());
             results.add("kubernetes-" + members + "-first", first.table());
-            if (members == 1) results.drawChart();
         }
     }
 

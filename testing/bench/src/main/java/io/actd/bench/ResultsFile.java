@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code RESULTS.md}, whose generated sections lie between two HTML comments, and its chart. Each row is written when it
+ * {@code RESULTS.md}, whose generated sections lie between two HTML comments. Each row is written when it
  * has been measured, so an interrupted run keeps its results.
  */
 final class ResultsFile {
@@ -45,13 +45,9 @@ final class ResultsFile {
         if (writes) Files.writeString(file, find(section).replaceFirst(Matcher.quoteReplacement(text)));
     }
 
-    /** Draws the Kubernetes load on one member, including the rows of earlier runs. */
-    void drawChart() throws IOException {
-        if (!writes) return;
-        var directory = Files.createDirectories(root.resolve("docs/benchmarks"));
-        Files.writeString(
-                directory.resolve("kubernetes-1.svg"),
-                Chart.ratios(table("kubernetes-1-steady"), table("kubernetes-1-first")));
+    /** Updates the {@link Summary}, which includes the rows of earlier runs. */
+    void summarize() throws IOException {
+        if (writes) Summary.write(root);
     }
 
     /** Prints the rows of this run. */
@@ -59,7 +55,7 @@ final class ResultsFile {
         added.forEach((section, table) -> out.print("\n" + section + "\n\n" + table.markdown()));
     }
 
-    private Table table(String section) throws IOException {
+    Table table(String section) throws IOException {
         return Table.parse(find(section).group());
     }
 

@@ -34,6 +34,27 @@ record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd
                         Comparison.dated(rounds + " starts, idle for " + seconds + " s")));
     }
 
+    /** The CPU time of three members without requests. Both clusters run at once, and are measured in their second period of {@code seconds}. */
+    Table idleCluster(int seconds) throws IOException, InterruptedException {
+        try (var ours = actd.start(3);
+                var theirs = etcd.start(3)) {
+            Thread.sleep(Duration.ofSeconds(seconds));
+            var our = ours.usage();
+            var their = theirs.usage();
+            Thread.sleep(Duration.ofSeconds(seconds));
+            double millisPerSecond = 1000.0 / seconds;
+            return Table.of(
+                    List.of("three members", "CPU ms/s", "RSS MiB", "measured"),
+                    List.of(
+                            "idle",
+                            Comparison.cell(
+                                    our.totals().cpuSeconds() * millisPerSecond,
+                                    their.totals().cpuSeconds() * millisPerSecond),
+                            Comparison.cell(our.residentMib(), their.residentMib()),
+                            Comparison.dated(seconds + " s after " + seconds + " s")));
+        }
+    }
+
     private static final class Starts {
         final LongSummaryStatistics millis = new LongSummaryStatistics();
         final LongSummaryStatistics residentMib = new LongSummaryStatistics();

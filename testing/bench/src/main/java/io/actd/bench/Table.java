@@ -35,6 +35,16 @@ record Table(List<String> header, List<List<String>> rows) {
         return rows.stream().map(row -> row.get(header.indexOf(title))).toList();
     }
 
+    /** Returns an empty string if the table lacks the row or the column. */
+    String cell(String row, String column) {
+        int index = header.indexOf(column);
+        return rows.stream()
+                .filter(cells -> index >= 0 && cells.getFirst().equals(row))
+                .findFirst()
+                .map(cells -> cells.get(index))
+                .orElse("");
+    }
+
     String markdown() {
         return line(header) + "|---|" + "--:|".repeat(header.size() - 1) + "\n"
                 + rows.stream().map(Table::line).collect(joining());

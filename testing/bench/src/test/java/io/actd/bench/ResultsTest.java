@@ -52,7 +52,7 @@ class ResultsTest {
     }
 
     @Test
-    void selectedRow_replacesOnlyItselfInTableAndChart() throws Exception {
+    void selectedRow_replacesOnlyItself() throws Exception {
         var file = Files.createDirectories(root.resolve("testing/bench")).resolve("RESULTS.md");
         var list = row("list", theirs);
         var update = row("update", ours);
@@ -64,14 +64,30 @@ class ResultsTest {
 
         var results = new ResultsFile(root, true);
         results.add("kubernetes-1-steady", update);
-        results.drawChart();
         new ResultsFile(root, false).add("kubernetes-1-steady", row("list", cold));
 
         assertEquals(
                 before + update.markdown() + list.markdown().lines().toList().getLast() + "\n" + after,
                 Files.readString(file));
-        var chart = Files.readString(root.resolve("docs/benchmarks/kubernetes-1.svg"));
-        for (var label : List.of(">list<", ">0.25×<", ">2.00×<", ">0.50×<")) assertTrue(chart.contains(label), chart);
+    }
+
+    @Test
+    void summary_isThatOfThePublishedResults() throws Exception {
+        var checkout = Path.of("../..");
+        for (var page : List.of("README.md", "testing/bench/RESULTS.md", "docs/operations/sizing.md")) {
+            Files.createDirectories(root.resolve(page).getParent());
+            Files.copy(checkout.resolve(page), root.resolve(page));
+        }
+        Summary.write(root);
+
+        assertEquals(
+                Summary.SOURCES.size(),
+                new ResultsFile(root, "README.md", false)
+                        .table("summary")
+                        .rows()
+                        .size());
+        for (var file : List.of("README.md", "docs/benchmarks/summary.svg"))
+            assertEquals(Files.readString(checkout.resolve(file)), Files.readString(root.resolve(file)), file);
     }
 
     private Table row(String workload, Sample sample) {
