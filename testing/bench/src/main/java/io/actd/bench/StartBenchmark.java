@@ -50,7 +50,7 @@ record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd
                             Comparison.cell(
                                     our.totals().cpuSeconds() * millisPerSecond,
                                     their.totals().cpuSeconds() * millisPerSecond),
-                            Comparison.cell(our.residentMib(), their.residentMib()),
+                            Comparison.cell((double) our.residentMib(), (double) their.residentMib()),
                             Comparison.dated(seconds + " s after " + seconds + " s")));
         }
     }
