@@ -5,28 +5,15 @@ import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmResponse;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.UserOperation;
 
 /** Lists the active alarms (spec MT-2). */
-public record AlarmList(AlarmRequest request) implements Query {
+public record AlarmList(AlarmRequest request) implements Query, UserOperation {
 
     @Override
     public Policy policy() {
         return Policy.read(Priority.ADMIN, AuditKind.ADMIN, Feature.ETCD, Consistency.REPLICATED, ServedBy.VOTERS);
-    }
-
-    @Override
-    public void validate(RequestLimits limits) {}
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireUser();
-    }
-
-    @Override
-    public Cost cost(State state) {
-        return Cost.LOOKUP;
     }
 
     @Override

@@ -5,11 +5,11 @@ import io.actd.protocol.api.MemberListRequest;
 import io.actd.protocol.api.MemberListResponse;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.UserOperation;
 
 /** Lists the members in ascending order of their IDs, under revision 0 (spec M-1, M-11, M-12). */
-public record MemberList(MemberListRequest request) implements Query {
+public record MemberList(MemberListRequest request) implements Query, UserOperation {
 
     @Override
     public Policy policy() {
@@ -19,19 +19,6 @@ public record MemberList(MemberListRequest request) implements Query {
                 Feature.ETCD,
                 Consistency.of(!request.getLinearizable()),
                 ServedBy.VOTERS);
-    }
-
-    @Override
-    public void validate(RequestLimits limits) {}
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireUser();
-    }
-
-    @Override
-    public Cost cost(State state) {
-        return Cost.LOOKUP;
     }
 
     @Override
