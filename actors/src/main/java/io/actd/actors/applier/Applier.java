@@ -134,6 +134,9 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     /** The flush in progress, until the WAL has its entries and it is sent to the flusher. */
     private StoreFlusher.@Nullable Flush heldFlush;
 
+    /** Applying then pauses while the next flush is held, so that large commands cannot cancel one flush after another. */
+    private boolean flushWasCanceled;
+
     private boolean awaitingPersisted;
     private boolean flushInProgress;
     private boolean flushDue;
@@ -200,7 +203,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     private void applyCommitted() {
         // A snapshot that replaced a corrupt store may already contain some of these entries.
         while (!committed.isEmpty() && committed.peek().index() <= state.appliedIndex()) committed.remove();
-        while (!committed.isEmpty() && !isBufferFull() && state.runIfWritable(this::applyBatch)) {
+        while (!committed.isEmpty() && !mustWaitForFlush() && state.runIfWritable(this::applyBatch)) {
             releaseReads();
             recordMemory();
             flushIfDue();
@@ -214,8 +217,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         memory.onStateChanged();
     }
 
-    private boolean isBufferFull() {
-        return flushInProgress && unflushed.isFull();
+    private boolean mustWaitForFlush() {
+        return (flushInProgress && unflushed.isFull()) || (flushWasCanceled && heldFlush != null);
     }
 
     /**
@@ -396,11 +399,15 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     }
 
     private void flushIfDue() {
-        if (heldFlush != null && heldFlush.batch().isCanceled()) dropHeldFlush();
+        if (heldFlush != null && heldFlush.batch().isCanceled()) {
+            dropHeldFlush();
+            flushWasCanceled = true;
+        }
         if (!flushInProgress && (flushDue || unflushed.usedBytes() > FLUSH_BYTES)) beginFlush();
         if (heldFlush == null || !checkPersisted(heldFlush.snapshot().index())) return;
         flusher.tell(heldFlush);
         heldFlush = null;
+        flushWasCanceled = false;
     }
 
     private void dropHeldFlush() {

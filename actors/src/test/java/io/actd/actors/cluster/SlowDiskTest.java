@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.TxnRequest;
 import io.actd.statemachine.ConsistentIndex;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,6 +86,32 @@ class SlowDiskTest {
         repaired.complete(true);
         awaitResult(flushed);
         assertEquals(101, awaitResult(records));
+    }
+
+    @Test
+    void walHangs_largeCommandsCancelOnlyOneFlush() {
+        var follower = cluster.follower();
+        var txn = TxnRequest.newBuilder();
+        for (var key : List.of("a", "b", "c", "d")) {
+            ok(follower.put(key, "v".repeat(1_100_000)));
+            txn.addSuccessBuilder()
+                    .getRequestPutBuilder()
+                    .setKey(ByteString.copyFromUtf8(key))
+                    .setIgnoreValue(true);
+        }
+        var flushed = new CompletableFuture<Boolean>();
+        follower.api().afterFlush(() -> flushed.complete(true));
+        awaitResult(flushed);
+        var store = hang(follower, "wal-before-write").api().state().store();
+        long start = store.revision();
+
+        // The first begins a flush, and the second cancels it.
+        for (int i = 0; i < 2; i++) ok(follower.propose(request -> request.setTxn(txn)));
+        for (int i = 0; i < 10; i++) ok(cluster.leader().propose(request -> request.setTxn(txn)));
+        assertEquals(start + 2, store.revision());
+
+        repaired.complete(true);
+        TestCluster.await("the follower applies the rest", () -> store.revision() == start + 12);
     }
 
     @Test
