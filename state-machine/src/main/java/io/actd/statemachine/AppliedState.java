@@ -147,6 +147,13 @@ final class AppliedState implements State {
         });
     }
 
+    /** Returns the result that a step has kept for this entry. It never runs the command, which is not taken from the log. */
+    Result keptResult(InternalRaftRequest entry) {
+        return applyFrom(0, entry, passed -> {
+            throw new IllegalStateException("no step has kept the result");
+        });
+    }
+
     /** Runs the checks that also apply to a retry, and returns the caller's permissions. Throws {@link RequestException}. */
     Permissions check(Command command, InternalRaftRequest entry) {
         var alarm = alarms.check(command.policy().blockedBy());

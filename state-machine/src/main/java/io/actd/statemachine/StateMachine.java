@@ -392,7 +392,7 @@ public final class StateMachine implements AutoCloseable {
         } catch (RequestException rejected) {
             return null;
         }
-        return execute(payload.requestId(), 0, "", () -> state.execute(command, entry));
+        return execute(payload.requestId(), 0, "", () -> state.keptResult(entry));
     }
 
     /**
