@@ -111,7 +111,8 @@ final class ForwardedProposals {
 
     private void resend(Batch batch, long nowNanos) {
         var commands = commands(batch.term, batch.requestIds);
-        if (commands.isEmpty()) return; // some commands have completed, so the leader has the whole batch
+        // Some commands have completed, and the leader would not recognize the others as a repeated batch.
+        if (commands.isEmpty()) return;
         batch.sentNanos = nowNanos;
         batch.resent = true;
         List<Payload> payloads = List.copyOf(commands);
