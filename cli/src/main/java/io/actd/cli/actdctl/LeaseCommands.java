@@ -12,6 +12,7 @@ import io.actd.protocol.api.LeaseLeasesRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import java.time.Duration;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -155,16 +156,13 @@ final class LeaseCommands extends CommandGroup {
             requireFormat("simple", "json", "protobuf", "fields");
             long id = id(args.getFirst());
             var request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
-            try (var stream = client().stream(LeaseGrpc.getLeaseKeepAliveMethod())) {
-                while (true) {
-                    stream.send(request, once);
-                    var response = stream.next(flags().timeout().toNanos());
-                    if (response == null || response.getTTL() <= 0) break;
-                    print(response);
-                    flush();
-                    if (once) return;
-                    Thread.sleep(Math.max(1, response.getTTL() * 1000 / 3));
-                }
+            var first = client().call(LeaseGrpc.getLeaseKeepAliveMethod(), request);
+            if (first.getTTL() > 0) {
+                print(first);
+                if (once) return;
+                var ttl = Duration.ofSeconds(first.getTTL());
+                Thread.sleep(ttl.dividedBy(3));
+                Session.keepAlive(client().settings(), id, ttl, this::print, () -> false);
             }
             if (once) throw new CommandException(LOST, "etcdserver: requested lease not found");
             println("lease " + hex(id) + " expired or revoked.");
@@ -179,6 +177,7 @@ final class LeaseCommands extends CommandGroup {
                         printField("ID", response.getID());
                         printField("TTL", response.getTTL());
                     });
+            flush();
         }
     }
 }

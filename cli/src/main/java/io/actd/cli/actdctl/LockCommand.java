@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
             "Acquires a named lock.",
             "",
             "Holds the lock until interrupted, or until COMMAND exits. COMMAND gets ETCD_LOCK_KEY and ETCD_LOCK_REV in its"
-                    + " environment, and actdctl exits with its status."
+                    + " environment, and actdctl exits with its status. If the lock's session expires meanwhile, actdctl prints a"
+                    + " warning, and fails even if COMMAND succeeds."
         },
         footer = {"", "Example:", "  actdctl lock backup -- ./backup --all"})
 final class LockCommand extends ClientCommand {
@@ -45,7 +46,9 @@ final class LockCommand extends ClientCommand {
                 client().call(LockGrpc.getLockMethod(), request, Duration.ZERO).getKey());
         session.markAcquired();
         if (args.size() > 1) {
+            var warning = session.expiry().thenRun(() -> printError("Warning: the command no longer holds the lock"));
             exitStatus = execute(own.getKvs(0));
+            if (exitStatus == 0 && warning.isDone()) throw CommandException.error("session expired");
             return;
         }
         withSharedOutput(new GetCommand()).print(own);

@@ -8,11 +8,15 @@ import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * A lease that a thread keeps alive, for the key of a lock or of a candidate in an election. It is revoked if the process
@@ -23,9 +27,8 @@ final class Session implements AutoCloseable {
 
     private final RpcClient client;
     private final long lease;
-    /** Keeps the lease alive; exits when the lease has expired, or no member has renewed it for its TTL. */
     private final Thread keepAliveThread;
-
+    private final CompletableFuture<Void> expiry = new CompletableFuture<>();
     private final Thread shutdownHook = new Thread(this::revokeAndExit);
     private volatile boolean acquired;
     private volatile boolean closed;
@@ -35,34 +38,46 @@ final class Session implements AutoCloseable {
         var grant = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
         var granted = client.call(LeaseGrpc.getLeaseGrantMethod(), grant);
         this.lease = granted.getID();
-        this.keepAliveThread =
-                Thread.ofPlatform().daemon().name("lease").start(() -> keepAlive(Duration.ofSeconds(granted.getTTL())));
+        this.keepAliveThread = Thread.ofPlatform().daemon().name("lease").start(() -> {
+            try {
+                keepAlive(client.settings(), lease, Duration.ofSeconds(granted.getTTL()), response -> {}, () -> closed);
+            } catch (InterruptedException e) {
+                // the session is closed
+            } finally {
+                if (!closed) expiry.complete(null);
+            }
+        });
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
-    /** Reconnects after a failure, because a lock must outlast the restart of a member. */
-    private void keepAlive(Duration ttl) {
+    /**
+     * Renews a lease until it has expired, no member has renewed it for its TTL, or it is {@code stopped}. Reconnects after a failure,
+     * because a lease must outlast the restart of a member.
+     */
+    static void keepAlive(
+            RpcClient.Settings first,
+            long lease,
+            Duration ttl,
+            Consumer<LeaseKeepAliveResponse> onRenewal,
+            BooleanSupplier stopped)
+            throws InterruptedException {
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
         var interval = ttl.dividedBy(3);
         long renewedNanos = System.nanoTime();
-        try {
-            for (var settings = client.settings();
-                    !closed && System.nanoTime() - renewedNanos < ttl.toNanos();
-                    settings = settings.rotated()) {
-                try (var own = new RpcClient(settings)) {
-                    while (own.call(LeaseGrpc.getLeaseKeepAliveMethod(), request, interval)
-                                    .getTTL()
-                            > 0) {
-                        renewedNanos = System.nanoTime();
-                        Thread.sleep(interval);
-                    }
-                    return;
-                } catch (RpcException | RpcClient.AuthenticationException e) {
-                    Thread.sleep(RETRY_DELAY_MILLIS);
+        for (var settings = first;
+                !stopped.getAsBoolean() && System.nanoTime() - renewedNanos < ttl.toNanos();
+                settings = settings.rotated()) {
+            try (var own = new RpcClient(settings)) {
+                while (true) {
+                    var response = own.call(LeaseGrpc.getLeaseKeepAliveMethod(), request, interval);
+                    if (response.getTTL() <= 0) return;
+                    renewedNanos = System.nanoTime();
+                    onRenewal.accept(response);
+                    Thread.sleep(interval);
                 }
+            } catch (RpcException | RpcClient.AuthenticationException e) {
+                Thread.sleep(RETRY_DELAY_MILLIS);
             }
-        } catch (InterruptedException e) {
-            // the session is closed
         }
     }
 
@@ -81,6 +96,11 @@ final class Session implements AutoCloseable {
     /** Blocks until the lease is no longer kept alive. */
     void awaitExpiry() throws InterruptedException {
         keepAliveThread.join();
+    }
+
+    /** Completes when the lease is no longer kept alive, unless the session was closed. */
+    CompletableFuture<Void> expiry() {
+        return expiry;
     }
 
     /** Records that the lock or the election was won, after which an interrupted process exits with status 0. */

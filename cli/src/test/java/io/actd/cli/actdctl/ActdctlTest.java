@@ -426,6 +426,35 @@ class ActdctlTest {
     }
 
     @Test
+    void lockSessionExpiresWhileTheCommandRuns_fails() throws Exception {
+        var key = directory.resolve("key");
+        var script = "echo $ETCD_LOCK_KEY >%s; while [ -e %1$s ]; do sleep 0.1; done".formatted(key);
+        var err = System.err;
+        var errors = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(errors, true, StandardCharsets.UTF_8));
+        try {
+            var holder = new FutureTask<>(() ->
+                    new Actdctl().execute(tool.environment(), "lock", "--ttl=10", "l3", "--", "sh", "-c", script));
+            Thread.ofPlatform().daemon().start(holder);
+            while (!holder.isDone() && key.toFile().length() == 0) Thread.sleep(10);
+            var lease = Files.readString(key).strip().substring("l3/".length());
+            assertEquals(0, tool.run("lease", "revoke", lease).exitCode());
+            while (!errors.toString(StandardCharsets.UTF_8).contains("no longer holds the lock")) Thread.sleep(10);
+            Files.delete(key);
+            assertEquals(1, holder.get(60, TimeUnit.SECONDS));
+        } finally {
+            System.setErr(err);
+            Files.deleteIfExists(key);
+        }
+    }
+
+    @Test
+    void endpointWithSchemeUnixs_isASocketFile() {
+        var result = new ActdctlRunner("unixs://" + directory.resolve("absent")).run("--dial-timeout=1ms", "get", "k");
+        assertTrue(result.err().contains("cannot reach unixs://"), result.err());
+    }
+
+    @Test
     void lockWaiterKeyDeleted_failsImmediately() throws Exception {
         tool.run("put", "l2/holder", "");
         var waiter = new FutureTask<>(() -> tool.run("lock", "l2", "--", "true"));

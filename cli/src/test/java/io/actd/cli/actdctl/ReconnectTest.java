@@ -102,6 +102,17 @@ class ReconnectTest {
     }
 
     @Test
+    void keepAliveOfTheCommandFails_isRetried() throws Exception {
+        var renewed = LeaseKeepAliveResponse.newBuilder().setID(1).setTTL(3).build();
+        respond(LeaseGrpc.getLeaseKeepAliveMethod(), renewed, NO_LEADER, LeaseKeepAliveResponse.getDefaultInstance());
+        var result = new ActdctlRunner(start()).run("lease", "keep-alive", "1");
+        assertEquals(0, result.exitCode(), result.err());
+        assertEquals(
+                "lease 0000000000000001 keepalived with TTL(3)\nlease 0000000000000001 expired or revoked.\n",
+                result.out());
+    }
+
+    @Test
     void loginOfAResumingWatchFails_isRetried() throws Exception {
         respond(AuthGrpc.getAuthenticateMethod(), TOKEN, NO_LEADER, TOKEN);
         respond(

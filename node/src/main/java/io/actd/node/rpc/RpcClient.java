@@ -92,10 +92,10 @@ public final class RpcClient implements AutoCloseable {
      * @throws IllegalArgumentException if it has neither form
      */
     public static URI endpoint(String text, boolean plain) {
-        boolean hasScheme = text.contains("://") || text.startsWith("unix:");
+        boolean isSocketFile = text.startsWith("unix:") || text.startsWith("unixs:");
         try {
-            var url = new URI(hasScheme ? text : (plain ? "http://" : "https://") + text);
-            if ("unix".equals(url.getScheme()) || (url.getHost() != null && url.getPort() >= 0)) return url;
+            var url = new URI(isSocketFile || text.contains("://") ? text : (plain ? "http://" : "https://") + text);
+            if (isSocketFile || (url.getHost() != null && url.getPort() >= 0)) return url;
         } catch (URISyntaxException e) {
             // reported below
         }
