@@ -6,9 +6,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,9 @@ final class SegmentList implements Closeable {
     private final WalOptions options;
     private final Failpoints failpoints;
     private final Deque<Path> released = new ArrayDeque<>();
+    /** Released segments beyond {@code maxWals}, which the background executor deletes. */
+    private final Queue<Path> purged = new ConcurrentLinkedQueue<>();
+
     private final Deque<Segment> locked;
     private List<Segment> all;
     /** This many segments stay locked although they are not needed. */
@@ -93,15 +97,14 @@ final class SegmentList implements Closeable {
 
     private void purge() {
         if (options.maxWals() == 0) return;
-        var old = new ArrayList<Path>();
         while (!released.isEmpty() && released.size() + locked.size() > options.maxWals())
-            old.add(released.removeFirst());
-        if (!old.isEmpty()) options.background().execute(() -> delete(old));
+            purged.add(released.removeFirst());
+        if (!purged.isEmpty()) options.background().execute(this::deletePurged);
     }
 
-    /** Deletes the oldest first. A segment that cannot be deleted now is found again at the next start. */
-    private void delete(List<Path> segments) {
-        for (var path : segments) {
+    /** Deletes strictly the oldest first, because a WAL with a gap does not open. The next purge retries after a failure. */
+    private synchronized void deletePurged() {
+        for (Path path; (path = purged.peek()) != null; purged.remove()) {
             failpoints.hit("wal-before-purge");
             try (var file = disk.open(path)) {
                 if (!file.tryLock()) {

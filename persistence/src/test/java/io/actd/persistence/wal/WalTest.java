@@ -244,6 +244,27 @@ class WalTest {
     }
 
     @Test
+    void oldestSegmentCannotBeDeleted_laterOnesWaitForIt() throws IOException {
+        var options = new WalOptions(SMALL.segmentBytes(), 2, WalMetrics.NONE, Runnable::run);
+        var oldest = fixture.segment(0, 0);
+        try (var wal = fixture.create(options)) {
+            fixture.disk.onEveryOperation((operation, path) -> {
+                if (operation == Operation.DELETE && path.equals(oldest)) throw new IOException("Input/output error");
+            });
+            for (int i = 1; i <= 100; i++) {
+                wal.append(batch(new HardState(1, 7, i), entry(1, i, 500)));
+                if (i % 20 == 0) wal.append(snapshot(i, 1));
+            }
+            assertEquals(100, new WalOpener(fixture.disk, DIRECTORY).read().lastIndex());
+
+            fixture.disk.onEveryOperation((operation, path) -> {});
+            wal.append(batch(new HardState(1, 7, 101), entry(1, 101, 5)));
+            wal.append(snapshot(101, 1));
+            assertEquals(2, fixture.wals().size());
+        }
+    }
+
+    @Test
     void snapshotBeyondTheCommitIndex_isIgnored() { // spec FM-29, scenario D17
         try (var wal = fixture.create(SMALL)) {
             wal.append(batch(new HardState(1, 7, 2), entries(1, 1, 5, 3)));
