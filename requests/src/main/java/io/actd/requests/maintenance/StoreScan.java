@@ -2,6 +2,7 @@ package io.actd.requests.maintenance;
 
 import com.google.protobuf.Message;
 import io.actd.actors.api.ResponseCallback;
+import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
@@ -10,11 +11,14 @@ import io.actd.protocol.api.DefragmentResponse;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashRequest;
 import io.actd.requests.Call;
+import io.actd.requests.GrpcStatus;
 import io.actd.requests.Procedure;
+import io.actd.requests.RpcException;
 import io.actd.requests.Shared;
 import io.actd.statemachine.StoreMaintenance;
 import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
+import java.io.UncheckedIOException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -77,10 +81,18 @@ public interface StoreScan extends Procedure, RootOperation {
         private static DefragmentResponse reclaimSpace(Call call) {
             var store = call.member().state().maintenance();
             long before = store.dbSizeBytes();
-            call.processor()
-                    .metrics()
-                    .timeDefragmentation(
-                            () -> store.defragment(true, call.state().clock()::pause));
+            try {
+                call.processor()
+                        .metrics()
+                        .timeDefragmentation(
+                                () -> store.defragment(true, call.state().clock()::pause));
+            } catch (UncheckedIOException e) {
+                if (MvccStore.isDamage(e)) throw e;
+                log.warn("failed to defragment", e);
+                // The caller is an operator, who needs to know if the disk is full.
+                throw new RpcException(GrpcStatus.internal(
+                        "actd: failed to defragment: " + e.getCause().getMessage()));
+            }
             log.atInfo()
                     .addKeyValue("current-db-size-bytes-diff", store.dbSizeBytes() - before)
                     .log("finished defragmenting");
