@@ -96,11 +96,14 @@ final class WatchConnection {
         return done;
     }
 
-    /** A voter may fail a stream only if it is about to exit, or cannot read its disk. */
+    /** A voter may fail a stream only if it is about to exit, cannot read its disk, or has found damage on it. */
     private void onFailure(VirtualProcess serving, Throwable error) {
         onServerExit();
         boolean learner = error instanceof RpcException rejected && rejected.is(EtcdError.NOT_SUPPORTED_FOR_LEARNER);
-        if (learner || host.mayHaveFailedOnDisk(error.toString())) return;
+        boolean damaged = error instanceof RpcException failed
+                && failed.is(EtcdError.STORE_CORRUPT)
+                && host.disk().wasCorrupted();
+        if (learner || damaged || host.mayHaveFailedOnDisk(error.toString())) return;
         client.after(MAX_EXIT_DELAY_NANOS, "stopped?", () -> {
             if (serving.isAlive() && !serving.isPaused())
                 onViolation.accept(

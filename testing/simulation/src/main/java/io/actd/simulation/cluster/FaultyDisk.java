@@ -31,6 +31,7 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     private long lastFailureNanos;
     private boolean ignoresSync;
     private SimulatedDisk.@Nullable Bit flippedBit;
+    private boolean wasCorrupted;
     private int corruptByte;
     private int interruptedTransfers;
     private int operations;
@@ -225,6 +226,7 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         if (!repairable && checkpointBit != null && isIn(BlobBackend.BLOBS, bit.file())) deleteCheckpoint(bit.file());
         flip(bit);
         flippedBit = bit;
+        wasCorrupted = true;
         corruptByte = disk.byteOf(bit).orElseThrow();
         return true;
     }
@@ -280,6 +282,11 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns whether {@link #flipBit} has ever succeeded. A member may find the damage long after it has opened its files. */
+    public boolean wasCorrupted() {
+        return wasCorrupted;
     }
 
     /** Returns true from {@link #flipBit} until a member has opened its files or the disk was replaced. */
