@@ -193,7 +193,7 @@ class ClusterIT {
                 moving.config().with(moving.config().dataDir(), moving.config().clientPort(), Ports.free(1)[0]);
         moving.kill9();
         assertTrue(out(other, "member", "update", id, "--peer-urls=" + elsewhere.peerUrl())
-                .startsWith("Member " + id + " updated in cluster"));
+                .startsWith("Member %16s updated in cluster".formatted(id)));
         ServerProcess moved = SERVERS.launch(elsewhere);
         moved.awaitReady();
         assertTrue(out(moved, "member", "list").contains(", " + elsewhere.peerUrl() + ", "));
