@@ -19,6 +19,7 @@ import io.actd.statemachine.StoreMaintenance;
 import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 import java.io.UncheckedIOException;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -90,8 +91,8 @@ public interface StoreScan extends Procedure, RootOperation {
                 if (MvccStore.isDamage(e)) throw e;
                 log.warn("failed to defragment", e);
                 // The caller is an operator, who needs to know if the disk is full.
-                throw new RpcException(GrpcStatus.internal(
-                        "actd: failed to defragment: " + e.getCause().getMessage()));
+                var cause = Objects.requireNonNull(e.getCause());
+                throw new RpcException(GrpcStatus.internal("actd: failed to defragment: " + cause.getMessage()));
             }
             log.atInfo()
                     .addKeyValue("current-db-size-bytes-diff", store.dbSizeBytes() - before)
