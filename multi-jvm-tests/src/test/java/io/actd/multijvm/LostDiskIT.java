@@ -9,6 +9,7 @@ import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
+import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.testkit.Ports;
@@ -72,6 +73,11 @@ class LostDiskIT {
     @Test
     void twoOfThreeDisksLost_noSecondClusterBootstraps() {
         put(m1, 100);
+        // A physical compaction flushes the store. Only then does the disk of m1 show that the last Put is committed.
+        m1.callUntilDone(
+                KVGrpc.getCompactMethod(),
+                CompactionRequest.newBuilder().setRevision(2).setPhysical(true).build(),
+                "required revision has been compacted");
         cluster.awaitEqualHashes();
         cluster.members().forEach(ServerProcess::kill9);
         loseDisk(m2);
