@@ -65,6 +65,7 @@ class ClusterIT {
 
     @BeforeAll
     static void bootstrap() {
+        Etcd.binary("etcdctl"); // skips all steps, because one that is skipped halfway leaves a member down
         cluster = Members.start(SERVERS, 3);
     }
 
