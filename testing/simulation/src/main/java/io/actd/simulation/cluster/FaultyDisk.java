@@ -267,12 +267,14 @@ public final class FaultyDisk implements SimulatedDisk.Time {
 
     private void deleteCheckpoint(Path blobFile) {
         var directory = Objects.requireNonNull(blobFile.getParent()).resolveSibling(SplitBackend.CHECKPOINT);
+        disk.onEveryOperation((operation, path) -> {}); // the injected errors are only for the member
         try {
             for (var file : disk.list(directory)) disk.delete(directory.resolve(file));
             if (disk.exists(directory)) disk.syncDirectory(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        instrument(disk);
     }
 
     private void flip(SimulatedDisk.Bit bit) {
