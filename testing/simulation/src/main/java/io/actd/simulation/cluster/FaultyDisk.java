@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The disk of one host. It can be slow, failing or full, have a flipped bit, or ignore syncs. */
@@ -33,6 +34,7 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     private SimulatedDisk.@Nullable Bit flippedBit;
     private boolean wasCorrupted;
     private int corruptByte;
+    private Runnable restoreUnreadBit = () -> {};
     private int interruptedTransfers;
     private int operations;
     private int lastOperation = -1;
@@ -117,6 +119,7 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         earlierNoSpaceErrors -= disk.noSpaceErrors();
         limits.clear();
         disk.limitTo(Long.MAX_VALUE);
+        restoreUnreadBit = () -> {};
         flippedBit = null;
     }
 
@@ -254,10 +257,12 @@ public final class FaultyDisk implements SimulatedDisk.Time {
      * are intact.
      */
     public void flipBack() {
-        var bit = flippedBit;
-        if (bit == null) return;
+        if (flippedBit != null) flipBack(flippedBit, corruptByte);
+    }
+
+    private void flipBack(SimulatedDisk.Bit bit, int flipped) {
         var current = disk.byteOf(bit);
-        if (current.isPresent() && current.getAsInt() == corruptByte) flip(bit);
+        if (current.isPresent() && current.getAsInt() == flipped) flip(bit);
     }
 
     private static boolean isIn(String directory, Path file) {
@@ -301,6 +306,21 @@ public final class FaultyDisk implements SimulatedDisk.Time {
      * the checkers will find wrong data.
      */
     void onFilesOpened() {
+        var bit = flippedBit;
+        int flipped = corruptByte;
+        if (bit != null && isInFinishedSegment(bit)) restoreUnreadBit = () -> flipBack(bit, flipped);
         flippedBit = null;
+    }
+
+    /** Repairs an old segment of the WAL that the last start did not read. The next start may read it, and rightly fail. */
+    void beforeStart() {
+        restoreUnreadBit.run();
+        restoreUnreadBit = () -> {};
+    }
+
+    private boolean isInFinishedSegment(SimulatedDisk.Bit bit) {
+        if (!bit.file().toString().endsWith(".wal")) return false;
+        Predicate<Path> isLater = path -> path.toString().endsWith(".wal") && path.compareTo(bit.file()) > 0;
+        return disk.randomBit(new SplittableRandom(0), isLater) != null;
     }
 }

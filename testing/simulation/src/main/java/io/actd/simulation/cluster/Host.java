@@ -417,6 +417,7 @@ public final class Host {
 
     private void start(MemberInstance.Mode mode) {
         if (isRunning()) throw new IllegalStateException(name + " is already running");
+        disk.beforeStart();
         failuresAtStart = disk.failures();
         ioErrorsAtStart = disk.ioErrors();
         instance = newInstance(name, disk);
