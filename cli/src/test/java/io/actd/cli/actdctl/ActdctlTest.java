@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -426,6 +427,7 @@ class ActdctlTest {
     }
 
     @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void lockSessionExpiresWhileTheCommandRuns_fails() throws Exception {
         var key = directory.resolve("key");
         var script = "echo $ETCD_LOCK_KEY >%s; while [ -e %1$s ]; do sleep 0.1; done".formatted(key);
