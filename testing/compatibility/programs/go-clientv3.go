@@ -116,7 +116,8 @@ func main() {
 	health := must(grpc_health_v1.NewHealthClient(connection).Check(ctx, &grpc_health_v1.HealthCheckRequest{}))
 	check(health.Status == grpc_health_v1.HealthCheckResponse_SERVING, health)
 	check(session.Close() == nil, "close")
-	check(len(must(manager.List(ctx))) == 0, "a name outlives its lease")
+	// manager.List is a serializable read, which a member may answer before it has applied the revocation.
+	check(must(client.Get(ctx, "store/", clientv3.WithPrefix())).Count == 0, "a name outlives its lease")
 	fmt.Println("passed: names for gRPC (naming)")
 }
 
