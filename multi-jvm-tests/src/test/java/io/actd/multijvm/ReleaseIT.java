@@ -127,8 +127,8 @@ class ReleaseIT {
 
     @ParameterizedTest
     @CsvSource({
-        "linux-amd64, 6, (x86_64|linux64|linux64-musl|leveldbjni)\\.so",
-        "linux-arm64, 5, aarch_?64(-musl)?\\.so",
+        "linux-amd64, 7, (x86_64|linux64|linux64-musl|leveldbjni)\\.so",
+        "linux-arm64, 6, aarch_?64(-musl)?\\.so",
         "darwin-amd64, 3, x86_64\\.jnilib",
         "darwin-arm64, 3, (aarch_64|arm64)\\.jnilib"
     })
