@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
- * Measures a workload from the first round in which the JIT compiler uses under 5 % of a server's CPU time. For etcd,
- * that is the first round of all.
+ * Measures a workload from the first round in which the JIT compiler uses under 5 % of a server's CPU time. The other
+ * server's first round never counts, because that server has been idle during the warm-up, which makes the round slow.
  *
  * @param seconds the length of a round
  * @param rounds how many rounds count
@@ -21,6 +21,7 @@ record SteadyState(int seconds, int rounds, int maxWarmUpSeconds) {
     Comparison compare(String workload, Callable<Sample> ours, Callable<Sample> theirs) throws Exception {
         var first = warmUp(ours);
         var our = new ArrayList<>(List.of(first.sample()));
+        theirs.call();
         var their = new ArrayList<>(List.of(warmUp(theirs).sample()));
         for (int round = 1; round < rounds; round++) {
             // The servers alternate in going first, in case the host becomes slower or faster over time.

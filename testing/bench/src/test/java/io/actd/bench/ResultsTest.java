@@ -40,9 +40,16 @@ class ResultsTest {
                 .compare(
                         "update",
                         List.of(cold, cold, cold, ours, ours).iterator()::next,
-                        List.of(theirs, theirs).iterator()::next);
+                        List.of(theirs, theirs, theirs).iterator()::next);
         assertEquals("20 s after 30 s", row.conditions());
         assertEquals(1000, row.ours().cpuMicrosPerOp());
+    }
+
+    @Test
+    void otherServerWasIdle_itsFirstRoundDoesNotCount() throws Exception {
+        var rounds = List.of(new Sample(1, 9000, 90_000, 9000, 0, 300, 0), theirs);
+        var row = new SteadyState(10, 1, 60).compare("update", () -> ours, rounds.iterator()::next);
+        assertEquals(4000, row.theirs().cpuMicrosPerOp());
     }
 
     @Test
