@@ -27,10 +27,11 @@ final class Summary {
             kubernetes("CPU per update, µs", "update", Comparison.CPU),
             kubernetes("p99 of updates, ms", "update", "p99 ms"),
             kubernetes("CPU per page of a list, µs", "list in pages", Comparison.CPU),
-            kubernetes("memory during updates, MiB", "update", "peak RSS MiB"),
+            kubernetes("p99 of watch events, ms", "watch event with prev_kv", "p99 ms"),
+            kubernetes("memory with 32 watchers, MiB", "watch event with prev_kv", "peak RSS MiB"),
             large("memory without mapped files, MiB", "memory without mapped files, MiB"),
             large("start after a crash, s", "start after kill -9, s"),
-            large("compaction, s", "compaction after overwriting half, s"),
+            large("compaction of 500 000 revisions, s", "compaction after overwriting half, s"),
             large("100 pages of a list, s", "100 pages of 500 keys, s"),
             large("a new member catches up, s", "an empty learner catches up, s"),
             large("slowest Put during a defragment, ms", "defragment"));
