@@ -153,6 +153,9 @@ class ClusterLeaseTest {
             });
             List<CompletableFuture<Outcome>> waiting;
             try {
+                // The applier pauses after its next message, and an idle one receives none.
+                ok(follower.propose(request ->
+                        request.setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("without a TTL")))));
                 TestMember.awaitResult(paused);
                 for (long lease : List.of(REVOKED, GRANTED_AGAIN))
                     ok(follower.propose(request -> request.setLeaseRevoke(
