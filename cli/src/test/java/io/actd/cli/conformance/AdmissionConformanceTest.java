@@ -29,6 +29,7 @@ import io.actd.requests.auth.Authenticate;
 import io.actd.requests.cluster.StatusReport;
 import io.actd.requests.lease.LeaseKeepAlive;
 import io.actd.requests.lease.LeaseQuery;
+import io.actd.requests.lock.Observe;
 import io.actd.statemachine.alarm.AlarmList;
 import io.actd.statemachine.auth.AuthQuery;
 import io.actd.statemachine.cluster.MemberList;
@@ -41,6 +42,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -48,6 +50,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -153,6 +157,25 @@ class AdmissionConformanceTest {
                     var reply = each.request(fixture).send(server, User.ADMIN);
                     assertTrue(reply.succeeded(), reply::toString);
                 });
+    }
+
+    // A queue rejects the call of a client that has gone. The end of the handshake must not count as that.
+    @Test
+    void concurrentWebSockets_waitForTheirTurn() throws Exception {
+        start(100_000, Map.of());
+        var observe = Case.representatives(fixture).stream()
+                .filter(each -> each.transport() == Transport.WEB_SOCKET && each.operation() instanceof Observe)
+                .findFirst()
+                .orElseThrow()
+                .request(fixture);
+        Callable<Reply> send = () -> observe.send(server, User.ADMIN);
+        assertTrue(send.call().succeeded()); // also fetches the token
+        try (var clients = Executors.newFixedThreadPool(16)) {
+            for (var future : clients.invokeAll(Collections.nCopies(100, send))) {
+                var reply = future.get();
+                assertTrue(reply.succeeded(), reply::toString);
+            }
+        }
     }
 
     @Test

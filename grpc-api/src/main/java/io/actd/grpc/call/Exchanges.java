@@ -63,6 +63,13 @@ public final class Exchanges {
         return new Caller.Origin(address.orElse(null), null, null);
     }
 
+    /** Returns the request for a call that outlasts its HTTP exchange, so that the end of the exchange does not abandon the call. */
+    public static HttpRequest withoutLifetime(HttpRequest request) {
+        var origin = origin(request);
+        return request.addAttribute(
+                ORIGIN, new Caller.Origin(origin.address(), origin.memory(), null, origin.eventLoop()));
+    }
+
     /** Returns the value of a header, or "" if the request does not have it. */
     public static String header(HttpRequest request, String name) {
         return request.getHeader(name).map(header -> header.value()).orElse("");

@@ -89,7 +89,9 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies, Materia
         for (var cookie : Exchanges.header(request, "Cookie").split("; *", -1)) {
             if (cookie.startsWith(COOKIE)) metadata.add("token", cookie.substring(COOKIE.length()));
         }
-        var caller = JsonHeaders.of(request, metadata).caller();
+        // The exchange ends with the handshake.
+        var caller =
+                JsonHeaders.of(Exchanges.withoutLifetime(request), metadata).caller();
         var session = new Exchanges.WebSocketSession(
                 frames -> serveWebSocket(method, frames, caller), bearer ? BEARER : null);
         return HttpResponse.create().withStatus(101).addAttribute(Exchanges.WEB_SOCKET, session);
