@@ -10,6 +10,7 @@ import io.actd.actors.cluster.AttributePublisher;
 import io.actd.actors.cluster.PeerListUpdater;
 import io.actd.actors.cluster.StatusExchange;
 import io.actd.actors.corruption.CorruptionChecker;
+import io.actd.actors.corruption.StoreRepairer;
 import io.actd.actors.forwarding.LeaderForwarder;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.lease.LessorSettings;
@@ -75,6 +76,7 @@ final class MemberActors {
     private final ActorRef<SnapshotReceiver.Command> receiver;
     private final ActorRef<AttributePublisher.Command> publisher;
     private final ActorRef<CorruptionChecker.Command> corruptionChecker;
+    private final ActorRef<StoreRepairer.Command> repairer;
 
     /** Starts all actors; afterwards the facade is usable. */
     MemberActors(
@@ -139,14 +141,22 @@ final class MemberActors {
         facade.attach(new MemberFacade.ActorRefs(
                 raftNode, watchHub, lessor, flusher, forwarder, statuses, queries, peerList));
         this.corruptionChecker = context.spawn(
-                Supervision.restartOnFailure(corruptionChecker(raftNode), environment.failpoints()),
+                Supervision.restartOnFailure(corruptionChecker(), environment.failpoints()),
                 "corruption-checker",
                 CorruptionChecker.dispatcher());
+        this.repairer = context.spawn(
+                Supervision.restartOnFailure(
+                        StoreRepairer.create(
+                                new StoreRepairer.Dependencies(facade, peers, environment, config.electionTimeout())),
+                        environment.failpoints()),
+                "store-repairer",
+                StoreRepairer.dispatcher());
         routes.attach(new PeerMessageRouter.ActorRefs(
                 raftNode,
                 forwarder,
                 receiver,
                 corruptionChecker,
+                repairer,
                 queries,
                 peerList::introduce,
                 startMembershipController()));
@@ -171,6 +181,10 @@ final class MemberActors {
     private void onPublished() {
         facade.listener().onEvent(new MemberEvent.CaughtUp());
         guardian.tell(new Member.Published());
+    }
+
+    private void onInstalled() {
+        repairer.tell(StoreRepairer.Check.INSTANCE);
     }
 
     private WatchSettings watchSettings() {
@@ -198,9 +212,9 @@ final class MemberActors {
         return StoreFlusher.create(stores, pacing, dependencies.environment().clock(), dependencies.metrics());
     }
 
-    private Behavior<CorruptionChecker.Command> corruptionChecker(ActorRef<RaftNode.Command> raftNode) {
+    private Behavior<CorruptionChecker.Command> corruptionChecker() {
         return CorruptionChecker.create(new CorruptionChecker.Dependencies(
-                facade, peers, raftNode, receiver, dependencies.environment().clock(), config.corruptionChecks()));
+                facade, peers, dependencies.environment().clock(), config.corruptionChecks()));
     }
 
     private RaftNodeDependencies raftNodeDependencies(
@@ -216,7 +230,8 @@ final class MemberActors {
                 config.flushInterval(),
                 dependencies.environment(),
                 dependencies.metrics(),
-                facade.listener());
+                facade.listener(),
+                this::onInstalled);
         return new RaftNodeDependencies(
                 config,
                 raftConfig(),

@@ -2,8 +2,6 @@ package io.actd.actors;
 
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
-import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
@@ -11,11 +9,8 @@ import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalBatch;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.persistence.wal.WalOptions;
-import io.actd.persistence.wal.WalRecovery;
-import io.actd.protocol.ServerVersion;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
-import io.actd.raft.LogRollbackException;
 import io.actd.raft.Payload;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.cluster.ConfChanges;
@@ -24,7 +19,6 @@ import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
@@ -58,21 +52,13 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
         boolean restart = Wal.exists(disk, config.walDir());
         var identity = DiskIdentity.of(environment, config.walDir());
         var wal = restart ? Wal.open(environment, config.walDir(), options) : createLog(config, environment, options);
-        Backend backend = null;
+        StateMachine state = null;
         try {
             if (!restart) identity = identity.withLog(config.clusterId(), environment, config.walDir());
             var stores = new StoreDirectories(dependencies.storage().engine(), environment, snapDir);
-            var store = stores.openFor(wal.recovered());
-            backend = store.backend();
-            var state = load(config, dependencies, backend, headers);
-            if (state.isCorrupt()
-                    && state.membership().voters().equals(Set.of(wal.metadata().memberId())))
-                throw new LogRollbackException("the store in " + snapDir + " is corrupt, and there is no other voter");
             boolean forced = restart && config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER;
-            boolean storeIsAhead = state.appliedIndex() > wal.recovered().lastIndex()
-                    && state.members().find(wal.metadata().memberId()) != null;
-            if (!storeIsAhead) StoreDirectories.requireMatch(store, wal.recovered());
-            else if (!forced) throw logEndsBeforeStore(config, wal.recovered(), state);
+            var store = new StoreOpener(config, dependencies, stores, wal.recovered(), headers, forced).open();
+            state = store.state();
             if (forced) {
                 // The new incarnation is written first: after a crash here the old peers are ignored, and the next
                 // start resumes.
@@ -87,7 +73,7 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
             return new MemberFiles(identity, wal, state, stores, store.name());
         } catch (RuntimeException | LinkageError failure) {
             try (var openLog = wal;
-                    var openStore = backend) {
+                    var openStore = state) {
                 throw failure;
             }
         }
@@ -110,28 +96,10 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
         return Wal.create(environment, config.walDir(), metadata, options, initial);
     }
 
-    private static StateMachine load(
-            MemberConfig config, MemberDependencies dependencies, Backend store, ResponseHeaders headers) {
-        var environment = dependencies.environment();
-        var options = new StateMachine.Options(
-                config.quotaBytes(),
-                config.minLeaseTtlSeconds(),
-                config.reconfiguration().maxLearners(),
-                ServerVersion.parse(config.serverVersion()),
-                dependencies.extensions().state());
-        return StateMachine.open(new BufferedBackend(store, environment.failpoints()), environment, options, headers);
-    }
-
-    private static LogRollbackException logEndsBeforeStore(MemberConfig config, WalRecovery log, StateMachine state) {
-        return new LogRollbackException("the log in " + config.walDir() + " ends at entry " + log.lastIndex()
-                + ", but the store holds entry " + state.appliedIndex() + ": synced records of the log are missing"
-                + " (if no other member has the data, --force-new-cluster continues from the store)");
-    }
-
     /** Flushes the applied state, then closes the store and the WAL; blocking I/O. */
     public void close() {
         try (wal) {
-            state.close();
+            state.close(true);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.actd.actors;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.corruption.CorruptionChecker;
+import io.actd.actors.corruption.StoreRepairer;
 import io.actd.actors.forwarding.LeaderForwarder;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerAddress;
@@ -35,6 +36,7 @@ final class PeerMessageRouter implements PeerListener {
             ActorRef<LeaderForwarder.Command> forwarder,
             ActorRef<SnapshotReceiver.Command> receiver,
             ActorRef<CorruptionChecker.Command> corruption,
+            ActorRef<StoreRepairer.Command> repairer,
             PeerQueries queries,
             Consumer<PeerAddress> introductions,
             Consumer<Reachability> reachability) {}
@@ -80,10 +82,14 @@ final class PeerMessageRouter implements PeerListener {
             case PeerMessage.Alive alive -> {
                 if (alive.version() != null) connections.recordVersion(alive.from(), alive.version());
                 to.introductions().accept(new PeerAddress(alive.from(), alive.peerUrls()));
+                if (!alive.revisions().isEmpty())
+                    to.corruption().tell(new CorruptionChecker.Revisions(alive.from(), alive.revisions()));
             }
             case PeerMessage.Query query -> to.queries().onQuery(query);
             case PeerMessage.QueryResponse response -> to.queries().onResponse(response);
             case PeerMessage.CorruptionCheck check -> to.corruption().tell(new CorruptionChecker.FromPeer(check));
+            case PeerMessage.RecordRequest request -> to.repairer().tell(new StoreRepairer.Requested(request));
+            case PeerMessage.RecordResponse response -> to.repairer().tell(new StoreRepairer.Received(response));
             case PeerMessage.SnapshotChunk chunk -> to.receiver().tell(new SnapshotReceiver.Chunk(chunk));
             case PeerMessage.SnapshotAck ack -> to.raftNode().tell(new RaftNode.SnapshotAcknowledged(ack));
         }

@@ -37,7 +37,7 @@ class CorruptMemberTest {
             var watch = StreamCallsTest.watch(server.channel(), events);
             watch.onNext(StreamCallsTest.create("k"));
             assertTrue(events.next().getCreated());
-            server.member().state().markCorrupt();
+            server.member().state().markCorrupt("a test says so");
             assertEquals("UNAVAILABLE " + CORRUPT, errorOf(() -> calls.get("k")));
             assertEquals("UNAVAILABLE " + CORRUPT, errorOf(() -> calls.put("k", "w")));
             watch.onNext(WatchRequest.newBuilder()

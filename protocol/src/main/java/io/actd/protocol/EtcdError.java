@@ -92,6 +92,8 @@ public enum EtcdError {
     PROPOSAL_DROPPED(62, 2, "raft proposal dropped"),
     /** Only in actd: etcd members keep serving corrupt data. Clients try another member. */
     STORE_CORRUPT(75, 14, "etcdserver: the data of this member is corrupt"),
+    /** Only in actd: the request needs a record that no member has intact. */
+    RECORD_LOST(160, 15, "actd: a value is damaged, and no member has an intact copy"),
     /** Only in actd: the member has freed its key index to load another. Clients try another member. */
     INSTALLING_SNAPSHOT(154, 14, "actd: this member is installing a snapshot: use another member"),
     /** Only in actd: a replica raises no alarm. Clients try another member. */

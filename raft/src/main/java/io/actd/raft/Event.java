@@ -80,6 +80,12 @@ public sealed interface Event {
      */
     record SnapshotSent(long peer, SnapshotMetadata snapshot, boolean delivered) implements Event {}
 
+    /**
+     * The state machine is corrupt, and applies nothing after {@code appliedIndex}. This member keeps its log and its vote, asks the leader for a
+     * snapshot, and leads only until it can hand over. The event is ignored if a later snapshot has been installed since.
+     */
+    record StoreLost(long appliedIndex) implements Event {}
+
     /** The snapshot received from the leader is installed and durable. The log continues after its index. */
     record SnapshotInstalled(SnapshotMetadata snapshot) implements Event {}
 

@@ -42,7 +42,10 @@ final class Follower implements Role {
     public Role tick() {
         elapsedTicks++;
         reads.tick(READ_ELECTION_TIMEOUTS * state.config().electionTicks()).forEach(this::dropRead);
-        if (elapsedTicks < electionTimeoutTicks) {
+        // A member without a store lets the others campaign first. It must campaign too, because its log may be the
+        // longest.
+        if (elapsedTicks
+                < electionTimeoutTicks + (state.isStoreLost() ? state.config().electionTicks() : 0)) {
             return this;
         }
         Role next = campaign(); // §5.2: an election timeout without communication means there is no viable leader
@@ -72,7 +75,11 @@ final class Follower implements Role {
                 checkNoRollback(heartbeat.commitIndex());
                 commitTo(heartbeat.commitIndex());
                 state.send(new Message.HeartbeatResponse(
-                        state.self(), heartbeat.from(), state.currentTerm(), heartbeat.readRound()));
+                        state.self(),
+                        heartbeat.from(),
+                        state.currentTerm(),
+                        heartbeat.readRound(),
+                        state.neededSnapshotIndex()));
             }
             case Message.InstallSnapshot install -> {
                 onLeaderContact(install.from());
@@ -227,7 +234,7 @@ final class Follower implements Role {
     private void install(Message.InstallSnapshot request) {
         SnapshotMetadata snapshot = request.snapshot();
         checkNoConflictWithCommitted(snapshot.id());
-        if (snapshot.index() > state.commitIndex() && !state.log().matches(snapshot.id())) {
+        if (state.needs(snapshot)) {
             // The snapshot is acknowledged once it is installed. Until then, a repeated request gets the old position
             // as its response, which tells the leader to keep waiting.
             if (!state.install(snapshot, request.from()) && !state.wasAbandoned(snapshot))

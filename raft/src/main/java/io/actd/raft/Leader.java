@@ -97,6 +97,8 @@ final class Leader implements Role {
             } else {
                 continueTransfer(); // TimeoutNow was lost, or the target must apply a conf change first
             }
+        } else if (state.isStoreLost()) {
+            transferLeadership(replication.mostAdvancedVoterWithStore());
         } else if (state.ownRemovalFromPair() != 0) {
             advanceCommit(); // repeats a transfer that has failed
         } else if (isDiskStalled()) {
@@ -116,7 +118,12 @@ final class Leader implements Role {
         switch (message) {
             case Message.AppendEntriesResponse response -> onAppendResponse(response);
             case Message.HeartbeatResponse response -> {
-                replication.onHeartbeatResponse(response.from());
+                replication.onHeartbeatResponse(response.from(), response.neededSnapshotIndex());
+                if (response.neededSnapshotIndex() > lastAppendedIndex && !isHandingOver()) {
+                    // In an idle cluster, no store would ever be newer than the lost one.
+                    append(Entry.Type.NORMAL, List.of(Payload.EMPTY));
+                    replication.sendAll(false);
+                }
                 reads.confirm(response.from(), response.readRound());
                 continueReads();
             }
@@ -258,9 +265,9 @@ final class Leader implements Role {
         return null;
     }
 
-    /** True during a transfer and after a demotion, when a new entry could cost the successor its election. */
+    /** True during a transfer, after a demotion and without a store, when a new entry could cost the successor its election. */
     private boolean isHandingOver() {
-        return transferTo != 0 || !state.isVoter();
+        return transferTo != 0 || !state.isVoter() || state.isStoreLost();
     }
 
     /** §5.3, Leader Append-Only: existing entries are never changed or deleted. */
@@ -342,7 +349,8 @@ final class Leader implements Role {
         }
         if (to == state.self()) {
             state.report(new Effect.TransferEnded(to, true));
-        } else if (to != 0 && (!state.membership().isVoter(to) || replication.isReceivingSnapshot(to))) {
+        } else if (to != 0
+                && (!state.membership().isVoter(to) || replication.isReceivingSnapshot(to) || hasLostStore(to))) {
             state.report(new Effect.TransferEnded(to, false));
         } else if (to != 0) {
             transferTo = to;
@@ -410,6 +418,10 @@ final class Leader implements Role {
     @Override
     public boolean mayNeedSnapshot(long peer) {
         return replication.mayNeedSnapshot(peer);
+    }
+
+    boolean hasLostStore(long peer) {
+        return replication.hasLostStore(peer);
     }
 
     @Override

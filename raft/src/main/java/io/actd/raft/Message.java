@@ -63,8 +63,18 @@ public sealed interface Message {
      */
     record Heartbeat(long from, long to, long term, long commitIndex, long readRound) implements Message {}
 
-    /** Response to {@link Heartbeat}; echoes its read round. */
-    record HeartbeatResponse(long from, long to, long term, long readRound) implements Message {}
+    /**
+     * Response to {@link Heartbeat}; echoes its read round.
+     *
+     * @param neededSnapshotIndex the lowest index of a snapshot that can replace the sender's lost store; 0 if it needs none
+     */
+    record HeartbeatResponse(long from, long to, long term, long readRound, long neededSnapshotIndex)
+            implements Message {
+        /** Creates the response of a member that has its store. */
+        public HeartbeatResponse(long from, long to, long term, long readRound) {
+            this(from, to, term, readRound, 0);
+        }
+    }
 
     /** InstallSnapshot RPC (§7). Carries only the metadata; the data is sent beforehand on a separate channel. */
     record InstallSnapshot(long from, long to, long term, SnapshotMetadata snapshot) implements Message {}

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *     rejected, unreachable               failed, timed out
  * </pre>
  *
- * <p>An acknowledgement at or above the snapshot index moves the peer from SNAPSHOT to REPLICATE.
+ * <p>An acknowledgement at or above the snapshot index moves the peer from SNAPSHOT to REPLICATE. A peer that has only lost its store
+ * gets its snapshot in any mode, because the majority may need its log meanwhile.
  */
 final class Progress {
     enum Mode {
@@ -58,10 +59,14 @@ final class Progress {
     /** SNAPSHOT: the log's start index when the snapshot was requested. The snapshot is at least that new. */
     private long snapshotFromIndex;
 
-    /** SNAPSHOT: the snapshot that the peer has received; null while it is still being sent. */
+    /** The snapshot that the peer has received; null while it is still being sent. */
     private @Nullable SnapshotMetadata delivered;
 
     private int ticksSinceDelivery;
+    private boolean sendingSnapshot;
+
+    /** From the peer's last {@link Message.HeartbeatResponse}; -1 before the first. */
+    private long neededSnapshotIndex = -1;
 
     /** The peer has received a snapshot, and has not yet reached the entries that the leader has in memory. */
     private boolean catchingUp;
@@ -187,7 +192,7 @@ final class Progress {
 
     private void becomeReplicate() {
         mode = Mode.REPLICATE;
-        delivered = null;
+        if (!hasLostStore()) delivered = null;
         window.clear();
         nextIndex = matchIndex + 1;
     }
@@ -226,7 +231,7 @@ final class Progress {
     /** Goes back to the last index known to match, because messages may have been lost. */
     void becomeProbe() {
         mode = Mode.PROBE;
-        delivered = null;
+        if (!hasLostStore()) delivered = null;
         paused = false;
         window.clear();
         nextIndex = matchIndex + 1;
@@ -241,9 +246,42 @@ final class Progress {
     void becomeSnapshot(long logStartIndex) {
         mode = Mode.SNAPSHOT;
         snapshotFromIndex = logStartIndex;
-        delivered = null;
-        ticksSinceDelivery = 0;
         window.clear();
+    }
+
+    void onSnapshotStarted() {
+        sendingSnapshot = true;
+        delivered = null;
+    }
+
+    /** Records that no snapshot is on its way any more. If the peer needs one, another is sent after its next heartbeat response. */
+    void endSnapshot() {
+        sendingSnapshot = false;
+        delivered = null;
+        if (mode == Mode.SNAPSHOT) becomePausedProbe();
+    }
+
+    void onSnapshotNeeded(long index) {
+        neededSnapshotIndex = index;
+        if (mode != Mode.SNAPSHOT && delivered != null && (index == 0 || index > delivered.index())) endSnapshot();
+    }
+
+    boolean hasLostStore() {
+        return neededSnapshotIndex > 0;
+    }
+
+    /** True if the peer is active, and has reported that it has its store. */
+    boolean canLead() {
+        return neededSnapshotIndex == 0 && mode != Mode.SNAPSHOT && (recentlyActive || previouslyActive);
+    }
+
+    /** True if a snapshot at this index would replace the peer's lost store, and none is on its way. */
+    boolean needsSnapshotAt(long index) {
+        return hasLostStore() && index >= neededSnapshotIndex && !sendingSnapshot && delivered == null;
+    }
+
+    boolean isReceivingSnapshot() {
+        return mode == Mode.SNAPSHOT || (hasLostStore() && sendingSnapshot);
     }
 
     /**
@@ -259,13 +297,14 @@ final class Progress {
 
     void delivered(SnapshotMetadata snapshot) {
         delivered = snapshot;
+        sendingSnapshot = false;
         catchingUp = true;
         ticksSinceDelivery = 0;
     }
 
     /** Advances one tick. Returns true if a delivered snapshot has been unacknowledged for {@code timeoutTicks}. */
     boolean tickInstallTimeout(int timeoutTicks) {
-        return mode == Mode.SNAPSHOT && delivered != null && ++ticksSinceDelivery >= timeoutTicks;
+        return delivered != null && ++ticksSinceDelivery >= timeoutTicks;
     }
 
     @Override

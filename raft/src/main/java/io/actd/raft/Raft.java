@@ -67,6 +67,7 @@ public final class Raft {
                 become(role.onMembershipChanged());
             }
             case Event.SnapshotAbandoned abandoned -> state.onSnapshotAbandoned();
+            case Event.StoreLost lost -> state.onStoreLost(lost.appliedIndex());
         }
         return state.finish(role, saveCommit);
     }
@@ -249,5 +250,10 @@ public final class Raft {
     /** True if this member leads, and an entry that it appends now may reach {@code peer} only as part of a snapshot. */
     public boolean mayNeedSnapshot(long peer) {
         return role.mayNeedSnapshot(peer);
+    }
+
+    /** True if this member leads, and {@code peer} has reported that it has lost its store. */
+    public boolean hasLostStore(long peer) {
+        return role instanceof Leader leader && leader.hasLostStore(peer);
     }
 }

@@ -47,6 +47,12 @@ final class RaftState {
 
     private @Nullable SnapshotMetadata abandoned;
 
+    /** [volatile] the index up to which the state machine is durable, monotonic. A snapshot that is taken now is at least that new. */
+    private long storedIndex;
+
+    /** [volatile] see {@link Event.StoreLost}. No entries are emitted for applying until a snapshot is installed. */
+    private boolean storeLost;
+
     /** [volatile] ticks for which this member starts no election; negative if it has not postponed one in this term. */
     private int postponedTicks = -1;
 
@@ -66,6 +72,7 @@ final class RaftState {
         // commit index, and majorities that are two changes apart need not overlap (thesis §4.1).
         commitIndex = Math.max(commitIndex, log.secondLastConfChange());
         applyingIndex = recovered.appliedIndex();
+        storedIndex = recovered.appliedIndex();
         membership = recovered.membership();
         membershipIndex = recovered.appliedIndex();
         Invariant.check(
@@ -251,6 +258,7 @@ final class RaftState {
     void compact(Event.Compact compact, long retainAfterIndex) {
         long snapshotIndex = compact.snapshot().index();
         Invariant.check(snapshotIndex <= applyingIndex, "compact-only-applied", snapshotIndex, applyingIndex);
+        storedIndex = Math.max(storedIndex, snapshotIndex);
         if (snapshotIndex > log.start().index()) {
             long catchUpStart =
                     Math.max(snapshotIndex - compact.keepEntries(), log.startOfLast(MAX_CATCH_UP_BYTES, snapshotIndex));
@@ -277,6 +285,30 @@ final class RaftState {
     }
 
     // ---- snapshots
+
+    long storedIndex() {
+        return storedIndex;
+    }
+
+    boolean isStoreLost() {
+        return storeLost;
+    }
+
+    void onStoreLost(long appliedIndex) {
+        storeLost |= appliedIndex >= storedIndex;
+    }
+
+    /** See {@link Message.HeartbeatResponse#neededSnapshotIndex}. */
+    long neededSnapshotIndex() {
+        return storeLost && installing == null ? applyingIndex + 1 : 0;
+    }
+
+    /** True if this snapshot has entries that the log lacks, or that a lost store cannot apply. */
+    boolean needs(SnapshotMetadata snapshot) {
+        return storeLost
+                ? snapshot.index() > applyingIndex
+                : snapshot.index() > commitIndex && !log.matches(snapshot.id());
+    }
 
     /**
      * §7: requests installation of the received snapshot. No entries are emitted until it succeeds or is abandoned.
@@ -322,6 +354,8 @@ final class RaftState {
         }
         durability.advanceTo(snapshot.index());
         applyingIndex = snapshot.index();
+        storedIndex = snapshot.index();
+        storeLost = false;
         if (snapshot.index() > commitIndex) {
             commitTo(snapshot.index());
         }
@@ -403,7 +437,7 @@ final class RaftState {
     /** Emits the committed entries. They are durable on a majority, so they need not wait for the local disk (ADR 24). */
     private List<Effect> commit() {
         long upTo = publishableCommitIndex();
-        if (installing != null || upTo <= applyingIndex) {
+        if (installing != null || storeLost || upTo <= applyingIndex) {
             return List.of();
         }
         List<Entry> entries = log.slice(applyingIndex + 1, upTo);

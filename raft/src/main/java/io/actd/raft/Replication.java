@@ -5,6 +5,7 @@ import io.actd.raft.Message.AppendEntriesResponse;
 import io.actd.raft.invariant.Invariant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -143,12 +144,21 @@ final class Replication {
      * transfer would fail.
      */
     private void sendSnapshot(long peer, Progress progress) {
-        if (!state.membership().isVoter(peer) && learnerSnapshots() >= MAX_LEARNER_SNAPSHOTS) {
+        if (!maySendSnapshot(peer)) {
             progress.becomePausedProbe();
         } else if (progress.recentlyActive()) {
             progress.becomeSnapshot(state.log().start().index());
-            state.requestIo(new Effect.SendSnapshot(peer));
+            startSnapshot(peer, progress);
         }
+    }
+
+    private boolean maySendSnapshot(long peer) {
+        return !state.isStoreLost() && (state.membership().isVoter(peer) || learnerSnapshots() < MAX_LEARNER_SNAPSHOTS);
+    }
+
+    private void startSnapshot(long peer, Progress progress) {
+        progress.onSnapshotStarted();
+        state.requestIo(new Effect.SendSnapshot(peer));
     }
 
     private long learnerSnapshots() {
@@ -206,17 +216,21 @@ final class Replication {
     }
 
     /** Handles a heartbeat response and follows up on unacknowledged messages, which may have been lost. */
-    void onHeartbeatResponse(long peer) {
+    void onHeartbeatResponse(long peer, long neededSnapshotIndex) {
         Progress progress = peers.get(peer);
         if (progress == null) {
             return;
         }
         progress.markActive();
         progress.resume();
+        progress.onSnapshotNeeded(neededSnapshotIndex);
         SnapshotMetadata delivered = progress.delivered();
         if (delivered != null) {
             sendInstall(peer, delivered);
-        } else if (progress.mode() == Progress.Mode.REPLICATE && !progress.maySend()) {
+        } else if (progress.needsSnapshotAt(state.storedIndex()) && maySendSnapshot(peer)) {
+            startSnapshot(peer, progress);
+        }
+        if (progress.mode() == Progress.Mode.REPLICATE && !progress.maySend()) {
             // The window is full. If its messages were lost, the peer reveals that by rejecting an empty append that
             // follows them.
             send(peer, progress, progress.lastSent(), List.of());
@@ -241,7 +255,22 @@ final class Replication {
     /** True if a snapshot is being sent to the peer, so that it will not catch up soon. */
     boolean isReceivingSnapshot(long peer) {
         Progress progress = peers.get(peer);
-        return progress != null && progress.mode() == Progress.Mode.SNAPSHOT;
+        return progress != null && progress.isReceivingSnapshot();
+    }
+
+    boolean hasLostStore(long peer) {
+        Progress progress = peers.get(peer);
+        return progress != null && progress.hasLostStore();
+    }
+
+    /** The active voter with the highest match index among those that have a store; 0 if there is none. */
+    long mostAdvancedVoterWithStore() {
+        return peers.entrySet().stream()
+                .filter(peer -> state.membership().isVoter(peer.getKey())
+                        && peer.getValue().canLead())
+                .map(Map.Entry::getKey)
+                .max(Comparator.comparingLong(this::matchIndex))
+                .orElse(0L);
     }
 
     /**
@@ -250,14 +279,14 @@ final class Replication {
      */
     void onSnapshotSent(Event.SnapshotSent sent) {
         Progress progress = peers.get(sent.peer());
-        if (progress == null || progress.mode() != Progress.Mode.SNAPSHOT) {
+        if (progress == null) {
             return;
         }
-        if (sent.delivered()) {
+        if (sent.delivered() && progress.isReceivingSnapshot()) {
             progress.delivered(sent.snapshot());
             sendInstall(sent.peer(), sent.snapshot());
         } else {
-            progress.becomePausedProbe();
+            progress.endSnapshot();
         }
     }
 
@@ -269,7 +298,7 @@ final class Replication {
         for (Progress progress : peers.values()) {
             if (progress.tickInstallTimeout(
                     INSTALL_ELECTION_TIMEOUTS * state.config().electionTicks())) {
-                progress.becomePausedProbe();
+                progress.endSnapshot();
             }
         }
     }

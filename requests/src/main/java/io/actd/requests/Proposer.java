@@ -61,14 +61,22 @@ final class Proposer {
     /** A command that takes long to apply also takes long to check, so it is checked on a pool. */
     void propose(Command command, Call call, LogAdmission.Permit permit) {
         var proposal = new Proposal(command, call, permit, 1);
-        if (!permit.isLong()) {
+        boolean verifies = mayLackCopies() && command.readsRecords(call.state());
+        if (!permit.isLong() && !verifies) {
             proposal.checkSpace();
             return;
         }
-        call.runOn(Work.PAGE, () -> {
-            command.requireBoundedWork(call.state());
+        call.runOn(permit.isLong() ? Work.PAGE : Work.READ, () -> {
+            if (permit.isLong()) command.requireBoundedWork(call.state());
+            if (verifies) member.state().verifyRecords(proposal.command, proposal.entry, call.permissions());
             proposal.checkSpace();
         });
+    }
+
+    /** An entry that needs a lost record can never be applied, and would hold up all later ones. It must not get into the log. */
+    private boolean mayLackCopies() {
+        return member.state().members().all().size() == 1
+                || member.state().store().damage().recordCount() > 0;
     }
 
     /** Spec L-1. */

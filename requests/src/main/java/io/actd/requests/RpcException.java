@@ -1,13 +1,13 @@
 package io.actd.requests;
 
 import io.actd.persistence.backend.BackendClosedException;
-import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.backend.CorruptStoreException;
+import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.requests.scheduler.OverloadException;
 import java.io.Serial;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
@@ -57,8 +57,9 @@ public final class RpcException extends RuntimeException {
                 new RpcException(EtcdError.TOO_MANY_REQUESTS).retryAfter(overload.retryAfter());
             case ReadCompactedException compacted -> new RpcException(EtcdError.COMPACTED);
             case BackendClosedException closed -> new RpcException(EtcdError.STOPPED);
-            // The store has reported the damage. The client can try another member.
-            case UncheckedIOException io when MvccStore.isDamage(io) -> new RpcException(EtcdError.STORE_CORRUPT);
+            case DamagedRecordException damaged when damaged.isLost() -> new RpcException(EtcdError.RECORD_LOST);
+            // The client can try another member.
+            case CorruptStoreException corrupt -> new RpcException(EtcdError.STORE_CORRUPT);
             default -> {
                 log.error("failed to serve RPC", failure);
                 yield new RpcException(GrpcStatus.unexpected(failure));

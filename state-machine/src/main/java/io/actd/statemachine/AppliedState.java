@@ -2,6 +2,8 @@ package io.actd.statemachine;
 
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.CorruptStoreException;
+import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
@@ -38,9 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The tables of one store. {@link StateMachine} replaces it as a whole when a snapshot is installed. */
 final class AppliedState implements State {
@@ -54,11 +54,10 @@ final class AppliedState implements State {
 
     final ConsistentIndex consistentIndex;
     final AuthTable auth;
-    /** [persistent] see {@link StateMachine#isCorrupt} */
-    volatile boolean corrupt;
+    final RevisionSamples revisionSamples = new RevisionSamples();
 
-    /** [volatile] see {@link StateMachine#takeReadFailure} */
-    final AtomicReference<@Nullable String> readFailure = new AtomicReference<>();
+    /** [volatile] see {@link StateMachine#awaitsRepair} */
+    volatile boolean awaitsRepair;
 
     /** See {@link StateMachine#appliedRevision}. */
     volatile long appliedRevision;
@@ -107,7 +106,8 @@ final class AppliedState implements State {
                 backend,
                 new SimpleTokens(
                         clock, environment.memory().of(SimpleTokens.MEMORY).limitBytes()));
-        this.corrupt = backend.get(Bucket.META, CORRUPT) != null;
+        if (backend.get(Bucket.META, CORRUPT) != null)
+            backend.damage().markCorrupt("it was marked as corrupt before this start");
         for (var table : List.of(leases, cluster, alarms, auth)) tables.put(table.getClass(), table);
         for (var extension : options.extensions()) {
             var table = extension.load(new StateExtension.Source(backend, this, options, environment));
@@ -199,6 +199,9 @@ final class AppliedState implements State {
             return result;
         } catch (RequestException e) {
             throw new IllegalStateException("a command was rejected after it had begun to write", e);
+        } catch (DamagedRecordException e) {
+            // The command has begun to write, so it cannot wait for a repair and run again.
+            throw new CorruptStoreException(String.valueOf(e.getMessage()));
         }
     }
 
@@ -236,8 +239,8 @@ final class AppliedState implements State {
         memory.onStateChanged();
     }
 
-    void markCorrupt() {
-        corrupt = true;
+    void markCorrupt(String reason) {
+        backend.damage().markCorrupt(reason);
         var batch = new WriteBatch();
         batch.put(Bucket.META, CORRUPT, CORRUPT);
         backend.writeThrough(batch);

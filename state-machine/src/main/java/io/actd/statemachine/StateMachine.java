@@ -4,6 +4,9 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.CorruptStoreException;
+import io.actd.persistence.backend.DamagedRecordException;
+import io.actd.persistence.backend.EmptyBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.MvccStore;
@@ -32,9 +35,9 @@ import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.range.ResponseHeaders;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -96,8 +99,6 @@ public final class StateMachine implements AutoCloseable {
     /** See {@link #persistedIndex()}. */
     private volatile long persistedIndex = Long.MAX_VALUE;
 
-    private volatile Runnable onReadFailure = () -> {};
-
     private StateMachine(AppliedState initial, Environment environment, Options options, ResponseHeaders headers) {
         this.environment = environment;
         this.options = options;
@@ -105,15 +106,7 @@ public final class StateMachine implements AutoCloseable {
         this.foreignFields = Commands.foreignFields(options.extensions());
         this.current = initial;
 
-        observe(initial);
-    }
-
-    private void observe(AppliedState state) {
-        state.registerGauges(environment.memory());
-        state.store.setDamageListener(reason -> {
-            state.readFailure.set(reason);
-            onReadFailure.run();
-        });
+        initial.registerGauges(environment.memory());
     }
 
     /**
@@ -126,6 +119,21 @@ public final class StateMachine implements AutoCloseable {
             BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
         return new StateMachine(
                 AppliedState.load(backend, environment, options, headers), environment, options, headers);
+    }
+
+    /** Returns an empty state that {@link #isCorrupt}, in place of a store that cannot be loaded. It is at the WAL's last snapshot record. */
+    public static StateMachine withoutStore(
+            SnapshotMetadata snapshot,
+            String reason,
+            Environment environment,
+            Options options,
+            ResponseHeaders headers) {
+        var state =
+                open(new BufferedBackend(new EmptyBackend(), environment.failpoints()), environment, options, headers);
+        state.current.consistentIndex.advanceTo(snapshot.index(), snapshot.term());
+        state.members().assume(snapshot.membership());
+        state.store().damage().markCorrupt(reason);
+        return state;
     }
 
     /** A store that is not in use: one that is ready to be installed, or one that was replaced. */
@@ -188,7 +196,7 @@ public final class StateMachine implements AutoCloseable {
                 before.consistentIndex.index());
         newer.state.store.operations().addAll(before.store.operations());
         current = newer.state;
-        observe(newer.state);
+        newer.state.registerGauges(environment.memory());
         return new LoadedStore(before);
     }
 
@@ -235,18 +243,29 @@ public final class StateMachine implements AutoCloseable {
 
     /**
      * Applies the next entry, whose index must be {@code appliedIndex() + 1}. Client errors are returned as values. Any
-     * exception is fatal for this member.
+     * exception but the following is fatal for this member.
+     *
+     * @throws CorruptStoreException if the entry needs damaged data. The state then {@link #awaitsRepair} or {@link #isCorrupt}
      */
     public ApplyResult apply(Entry entry) {
         var consistentIndex = current.consistentIndex;
         Invariant.check(
                 entry.index() == consistentIndex.index() + 1, "apply-in-order", entry.index(), consistentIndex.index());
         applyingSinceNanos.setRelease(environment.clock().nanoTime() | 1);
-        var applied =
-                switch (entry.type()) {
-                    case NORMAL -> applyCommand(entry.payload());
-                    case CONF_CHANGE -> applyConfChange(entry.payload());
-                };
+        ApplyResult applied;
+        try {
+            applied = switch (entry.type()) {
+                case NORMAL -> applyCommand(entry.payload());
+                case CONF_CHANGE -> applyConfChange(entry.payload());
+            };
+        } catch (CorruptStoreException e) {
+            if (e instanceof DamagedRecordException) current.awaitsRepair = true;
+            else store().damage().markCorrupt(String.valueOf(e.getMessage()));
+            applyingSinceNanos.setRelease(0);
+            throw e;
+        }
+        if (current.awaitsRepair) current.awaitsRepair = false;
+        current.revisionSamples.add(entry.index(), store().revision());
         consistentIndex.advanceTo(entry.index(), entry.term());
         current.appliedRevision = store().revision();
         applyingSinceNanos.setRelease(0);
@@ -304,11 +323,7 @@ public final class StateMachine implements AutoCloseable {
                     members.equals(membership()) ? null : membership(),
                     state.store.compactedRevision() != compacted,
                     name);
-        } catch (UncheckedIOException e) {
-            // The member stops, and would stop at this entry again. With the mark, its next start has the store
-            // replaced.
-            if (MvccStore.isDamage(e)) state.markCorrupt();
-            throw e;
+
         } catch (RequestException e) {
             return new ApplyResult(
                     requestId, requestId == 0 ? null : e.toFailure(), null, null, List.of(), null, false, name);
@@ -322,7 +337,7 @@ public final class StateMachine implements AutoCloseable {
     public BufferedBackend.@Nullable Flush beginFlush() {
         var state = current;
         long index = appliedIndex();
-        return state.prepareFlush() ? state.backend.beginFlush(() -> index <= persistedIndex) : null;
+        return !isCorrupt() && state.prepareFlush() ? state.backend.beginFlush(() -> index <= persistedIndex) : null;
     }
 
     /** Returns the current state. Do not keep it, and use {@link #read} for anything that reads records. */
@@ -407,6 +422,15 @@ public final class StateMachine implements AutoCloseable {
         });
     }
 
+    /** Reads the records that a command would need if it were applied now, and so has them repaired or throws. Blocking I/O. */
+    public void verifyRecords(Command command, InternalRaftRequest entry, Permissions caller) {
+        try {
+            readTables(state -> state.evaluate(command, entry, caller));
+        } catch (RequestException e) {
+            // Only the applier may reject the command, because this state may be outdated.
+        }
+    }
+
     /** Returns whether this member acts on a field of {@link InternalRaftRequest} other than the command. */
     public boolean knowsField(int number) {
         return foreignFields.stream().noneMatch(field -> field.getNumber() == number);
@@ -444,22 +468,22 @@ public final class StateMachine implements AutoCloseable {
      * installed.
      */
     public boolean isCorrupt() {
-        return current.corrupt;
+        return store().damage().corruption() != null;
     }
 
-    /** Sets the only listener that runs when {@link #takeReadFailure} has something to return. It must not block. */
-    public void setReadFailureListener(Runnable listener) {
-        onReadFailure = listener;
+    /** Returns whether the next entry needs a damaged record. It has changed nothing, and must be applied again after the repair. */
+    public boolean awaitsRepair() {
+        return current.awaitsRepair;
     }
 
-    /** Returns the damage that a read has found in the current store since the last call, or null. */
-    public @Nullable String takeReadFailure() {
-        return current.readFailure.getAndSet(null);
+    /** Returns the revision of the store after some recent entries, by their index. All members must agree on them. */
+    public SortedMap<Long, Long> revisionSamples() {
+        return current.revisionSamples.byIndex();
     }
 
-    /** Durably marks this store as corrupt. Blocking I/O. */
-    public void markCorrupt() {
-        current.markCorrupt();
+    /** Durably marks this store as corrupt, for a fault that its checksums would not reveal after a restart. Blocking I/O. */
+    public void markCorrupt(String reason) {
+        current.markCorrupt(reason);
     }
 
     /** Returns the current store. A caller that keeps it may find its backend closed after a snapshot is installed. */
@@ -500,13 +524,21 @@ public final class StateMachine implements AutoCloseable {
     /** Flushes the store, unless it is ahead of the WAL, and closes it. Call it after the last read has finished. */
     @Override
     public void close() {
+        close(false);
+    }
+
+    /** Like {@link #close()}, and optionally brings the checkpoint of the key index up to date. */
+    public void close(boolean savesCheckpoint) {
         var state = current;
-        // The changes of an entry that has failed halfway must not become durable, and a flush may need the index.
-        if (applyingSinceNanos.get() != 0 || awaitsInstall() || appliedIndex() > persistedIndex) {
+        try {
+            // The changes of an entry that has failed halfway must not become durable, and a flush may need the index.
+            if (applyingSinceNanos.get() != 0 || isCorrupt() || awaitsInstall() || appliedIndex() > persistedIndex)
+                return;
+            state.prepareFlush();
+            if (state.backend.flushAll() && savesCheckpoint)
+                state.store.checkpoint().saveBeforeClose();
+        } finally {
             state.backend.discard();
-            return;
         }
-        state.prepareFlush();
-        state.backend.close();
     }
 }

@@ -8,7 +8,6 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.HashResponse;
-import java.io.UncheckedIOException;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -78,27 +77,15 @@ public record StoreMaintenance(StateMachine machine) {
      * @see MvccStore#defragment
      */
     public void defragment(boolean thorough, LongConsumer pause) {
-        scan(state -> {
+        machine.readTables(state -> {
             state.store.defragment(thorough, pause);
             return state;
         });
     }
 
-    /** Runs a pass over the store, and reports a wrong checksum or a missing file. */
-    private <T> T scan(Function<AppliedState, T> read) {
-        return machine.readTables(state -> {
-            try {
-                return read.apply(state);
-            } catch (UncheckedIOException e) {
-                state.store.reportIfDamaged(e);
-                throw e;
-            }
-        });
-    }
-
     private Outcome serve(Function<AppliedState, Outcome> read) {
         try {
-            return scan(read);
+            return machine.readTables(read);
         } catch (BackendClosedException e) {
             return Outcome.failure(EtcdError.STOPPED);
         }

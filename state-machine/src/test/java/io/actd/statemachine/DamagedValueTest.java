@@ -1,6 +1,7 @@
 package io.actd.statemachine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.persistence.backend.SplitBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
@@ -21,7 +23,6 @@ import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.raft.Entry;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -62,7 +63,7 @@ final class DamagedValueTest {
     }
 
     @Test
-    void entryReadsADamagedValueHalfway_marksTheStoreAndLeavesNoChange() throws IOException {
+    void entryNeedsADamagedValue_changesNothingAndSucceedsAfterTheRepair() throws IOException {
         var state = open();
         apply(state, put("b").setValue(ByteString.copyFrom(new byte[1000])));
         state.beginFlush().run();
@@ -70,14 +71,14 @@ final class DamagedValueTest {
         var file = blobs.resolve(disk.list(blobs).getFirst());
         disk.flipBit(file, 100, 0);
 
-        assertThrows(UncheckedIOException.class, () -> apply(state, put("a"), put("b").setIgnoreValue(true)));
-        state.close();
+        assertThrows(DamagedRecordException.class, () -> apply(state, put("a"), put("b").setIgnoreValue(true)));
+        assertTrue(state.awaitsRepair());
+        assertNull(state.store().historyOf(ByteString.copyFromUtf8("a")));
 
         disk.flipBit(file, 100, 0);
-        try (var restarted = open()) {
-            assertTrue(restarted.isCorrupt());
-            assertEquals(2, restarted.store().revision());
-            assertNull(restarted.store().get(ByteString.copyFromUtf8("a")));
-        }
+        apply(state, put("a"), put("b").setIgnoreValue(true));
+        assertFalse(state.awaitsRepair() || state.isCorrupt());
+        assertEquals(3, state.store().revision());
+        state.close();
     }
 }

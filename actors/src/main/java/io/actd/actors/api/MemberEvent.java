@@ -55,6 +55,12 @@ public sealed interface MemberEvent {
     /** The applier has replaced the store with a snapshot from the leader. */
     record SnapshotInstalled(boolean wasCorrupt) implements MemberEvent {}
 
+    /** The member has replaced damaged records with the copies of a peer. */
+    record RecordsRepaired(int count, long peer) implements MemberEvent {}
+
+    /** No member has an intact copy of some records that are damaged here. */
+    record RecordsLost(int count) implements MemberEvent {}
+
     /** The last part of a snapshot is on its way to a client. */
     record SnapshotDownloaded() implements MemberEvent {}
 

@@ -43,7 +43,7 @@ public interface ReadApi {
 
     /** Returns the error for clients while this member is out of service; otherwise null. */
     default @Nullable EtcdError serviceError() {
-        if (state().isCorrupt()) return EtcdError.STORE_CORRUPT;
+        if (state().isCorrupt() || state().awaitsRepair()) return EtcdError.STORE_CORRUPT;
         if (state().awaitsInstall()) return EtcdError.INSTALLING_SNAPSHOT;
         return shortage() == null ? null : EtcdError.REPLICA_NO_SPACE;
     }

@@ -10,7 +10,7 @@ public enum TransferReason {
     PLACEMENT,
     /** The leader's disk does not complete a write. */
     STALLED_DISK,
-    /** The leader's store differs from those of the majority. */
+    /** The leader's store is corrupt. */
     CORRUPT_STORE,
     /** The leader does not hear from a majority. */
     LOST_QUORUM

@@ -5,6 +5,7 @@ import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
+import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.RevisionEvents;
@@ -16,6 +17,7 @@ import io.actd.raft.invariant.Invariant;
 import io.actd.statemachine.ApplyResult;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.lease.LeaseChange;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * accumulate in the store's write buffer, which the {@link StoreFlusher} writes to disk after the flush interval,
  * or sooner if it exceeds {@link #FLUSH_BYTES} or something waits for it. Applying pauses while a slow disk keeps {@link LogMemory#UNFLUSHED} exhausted.
  * Entries may arrive before they are in the local WAL. A flush then waits here until they are (ADR 24).
- * A failure stops the member.
+ * An entry that needs damaged data waits for a repair or a snapshot (ADR 25). Any other failure stops the member.
  */
 public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
@@ -52,6 +54,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
      */
     private static final long BATCH_BYTES = 1 << 20;
 
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
     /** The messages of the applier. */
     public sealed interface Command {}
 
@@ -64,16 +68,15 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
      */
     public record Install(ReceivedSnapshot snapshot) implements Command {}
 
-    /**
-     * Replaces the corrupt store with this snapshot as soon as all entries that the snapshot contains have been sent
-     * here and are in the WAL.
-     */
-    public record Replace(ReceivedSnapshot snapshot) implements Command {}
-
     /** Run these reads once {@code index} is applied. */
     public record ReadAt(long index, List<ReadTask> reads) implements Command {}
 
     private record StoreFlushed(SnapshotMetadata snapshot) implements Command {}
+
+    /** The damaged record that the next entry needs may be repaired by now. */
+    private enum Retry implements Command {
+        INSTANCE
+    }
 
     private enum FlusherTerminated implements Command {
         INSTANCE
@@ -123,8 +126,6 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     private final ActorRef<StoreFlusher.Flushed> flushed;
     private final ArrayDeque<Entry> committed = new ArrayDeque<>();
     private final ArrayDeque<ReadAt> waitingReads = new ArrayDeque<>();
-    /** The snapshot that replaces a corrupt store once the entries sent here reach its index. */
-    private @Nullable ReceivedSnapshot replacement;
 
     private Membership membership;
 
@@ -180,7 +181,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         switch (command) {
             case Apply apply -> onApply(apply);
             case Install install -> onInstall(install.snapshot());
-            case Replace replace -> onReplace(replace.snapshot());
+            case Retry retry -> applyCommitted();
             case ReadAt read -> onReadAt(read);
             case StoreFlushed flushed -> onStoreFlushed(flushed);
             case FlushDue due -> {
@@ -196,14 +197,14 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
     private void onApply(Apply apply) {
         committed.addAll(apply.entries());
-        installReplacementIfReady();
         applyCommitted();
     }
 
     private void applyCommitted() {
-        // A snapshot that replaced a corrupt store may already contain some of these entries.
-        while (!committed.isEmpty() && committed.peek().index() <= state.appliedIndex()) committed.remove();
-        while (!committed.isEmpty() && !mustWaitForFlush() && state.runIfWritable(this::applyBatch)) {
+        while (!committed.isEmpty()
+                && !mustWaitForFlush()
+                && !timers.isTimerActive(Retry.INSTANCE)
+                && state.runIfWritable(this::applyBatch)) {
             releaseReads();
             recordMemory();
             flushIfDue();
@@ -236,9 +237,16 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         for (int i = 0;
                 i < BATCH_ENTRIES && !committed.isEmpty() && state.store().writtenBytes() < endBytes;
                 i++) {
-            var entry = committed.remove();
+            var entry = committed.element();
+            ApplyResult applied;
+            try {
+                applied = apply(entry);
+            } catch (CorruptStoreException e) {
+                timers.startSingleTimer(Retry.INSTANCE, RETRY_DELAY);
+                break;
+            }
+            committed.remove();
             endBytes -= entry.payload().bytes().length;
-            var applied = apply(entry);
             long applyNanos = clock.nanoTime() - startNanos;
             startNanos += applyNanos;
             recordLatency(applied, applyNanos);
@@ -292,36 +300,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
     private void onInstall(ReceivedSnapshot snapshot) {
         committed.clear();
-        closeSupersededReplacement(snapshot);
-        replacement = null;
-        install(snapshot);
-    }
-
-    private void onReplace(ReceivedSnapshot snapshot) {
-        closeSupersededReplacement(snapshot);
-        replacement = snapshot;
-        installReplacementIfReady();
-        applyCommitted();
-    }
-
-    private void closeSupersededReplacement(ReceivedSnapshot snapshot) {
-        // The next startup deletes its files.
-        if (replacement != null && !replacement.equals(snapshot))
-            replacement.state().close();
-    }
-
-    private void installReplacementIfReady() {
-        var next = replacement;
-        if (next == null) return;
-        long commitIndex =
-                committed.isEmpty() ? state.appliedIndex() : committed.getLast().index();
-        long index = next.state().snapshotMetadata().index();
-        if (index > commitIndex || !checkPersisted(index)) return;
-        replacement = null;
-        install(next);
-    }
-
-    private void install(ReceivedSnapshot snapshot) {
+        timers.cancel(Retry.INSTANCE);
         boolean wasCorrupt = state.isCorrupt();
         var replaced = state.install(snapshot.state());
         dependencies.listener().onEvent(new MemberEvent.SnapshotInstalled(wasCorrupt));
@@ -330,6 +309,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         if (heldFlush != null) dropHeldFlush();
         // The flusher first finishes any flush in progress, which still writes to the replaced store.
         flusher.tell(new StoreFlusher.Replaced(replaced, snapshot.name()));
+        dependencies.onInstalled().run();
         dependencies.watchHub().tell(new WatchHub.Restored(state.store().revision()));
         owner.tell(new AppliedTo(state.appliedIndex(), membership));
         respondFromSnapshot();
@@ -385,7 +365,6 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
     private void onPersisted() {
         awaitingPersisted = false;
-        installReplacementIfReady();
         flushIfDue();
         applyCommitted();
     }

@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param pending the local requests that wait for their entries
  * @param readExecutor runs reads whose index is applied
  * @param flushInterval see {@code MemberConfig}
+ * @param onInstalled runs after a snapshot has replaced the store
  */
 public record ApplierDependencies(
         StateMachine state,
@@ -27,4 +28,5 @@ public record ApplierDependencies(
         Duration flushInterval,
         Environment environment,
         MemberMetrics metrics,
-        MemberListener listener) {}
+        MemberListener listener,
+        Runnable onInstalled) {}

@@ -3,9 +3,9 @@ package io.actd.actors.applier;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.ProgressReporter;
-import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.PhysicalCompaction;
 import io.actd.protocol.api.AlarmType;
 import io.actd.raft.SnapshotMetadata;
@@ -29,11 +29,11 @@ import org.slf4j.Logger;
 
 /**
  * Writes the store to disk: flushes the write buffer for the {@link Applier}, removes compacted records, and saves checkpoints of
- * the key index. Its child, the {@link Scrubber}, verifies the store.
+ * the key index.
  *
  * <p>The applier sends at most one {@link Flush} at a time. Compactions and checkpoints run in small steps with pauses
  * in between, so a flush waits for one step at most. A replaced store is closed after its last reader has finished,
- * and then deleted. Runs on the blocking dispatcher. A failure stops the member.
+ * and then deleted. Runs on the blocking dispatcher. A failure other than damage stops the member.
  */
 public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Command> {
     /** The messages of the flusher. */
@@ -96,15 +96,15 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private long unflushedCompactionIndex;
 
     private boolean defragmenting;
-    /** A flush that could not be written, because the index of its store was freed. */
+    /** A flush that could not be written, because the index of its store was freed or the store is corrupt. */
     private @Nullable Flush unanswered;
     /** The least that the store has taken beyond its key-values, since that last caused a defragmentation. */
     private long lowestOverheadBytes;
 
     private @Nullable PhysicalCompaction run;
     private long compactionStartNanos;
+    private long checkpointDueNanos;
     private @Nullable ProgressReporter progress;
-    private ActorRef<Scrubber.Command> scrubber;
 
     private StoreFlusher(
             ActorContext<Command> context,
@@ -122,7 +122,6 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         this.pacing = pacing;
         this.clock = clock;
         this.metrics = metrics;
-        this.scrubber = spawnScrubber();
         scheduleCheckpoint();
         // An interrupted compaction resumes after a restart (spec FM-66).
         beginCompaction();
@@ -148,6 +147,8 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         } catch (BackendClosedException e) {
             // The key index was freed for a snapshot that is being loaded. All work continues on that store, once it is
             // installed.
+        } catch (CorruptStoreException e) {
+            getContext().getLog().debug("the store has recorded its damage, and a snapshot will replace it", e);
         }
         return this;
     }
@@ -184,18 +185,17 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
 
     private void scheduleCheckpoint() {
         long delayNanos = state.store().checkpoint().delayNanos();
-        if (delayNanos >= 0 && !timers.isTimerActive(new SaveCheckpoint()))
-            timers.startSingleTimer(
-                    new SaveCheckpoint(), Duration.ofNanos(delayNanos).plus(CHECKPOINT_PAUSE));
+        long dueNanos = clock.nanoTime() + delayNanos;
+        if (delayNanos < 0 || (timers.isTimerActive(new SaveCheckpoint()) && dueNanos - checkpointDueNanos >= 0))
+            return;
+        checkpointDueNanos = dueNanos;
+        timers.startSingleTimer(
+                new SaveCheckpoint(), Duration.ofNanos(delayNanos).plus(CHECKPOINT_PAUSE));
     }
 
     private void onSaveCheckpoint() {
         state.store().checkpoint().step();
         scheduleCheckpoint();
-    }
-
-    private ActorRef<Scrubber.Command> spawnScrubber() {
-        return getContext().spawnAnonymous(Scrubber.create(state.store(), clock), dispatcher());
     }
 
     private SnapshotMetadata flushedSnapshot() {
@@ -223,13 +223,13 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private void onReplaced(Replaced replaced) {
         var log = getContext().getLog();
         var name = currentName;
-        getContext().getExecutionContext().execute(() -> remove(replaced.previous(), name, log));
+        // The snapshot may have taken the directory of a store that could not be loaded.
+        if (!name.equals(replaced.name()))
+            getContext().getExecutionContext().execute(() -> remove(replaced.previous(), name, log));
         currentName = replaced.name();
         unflushedCompactionIndex = 0;
         if (unanswered != null) unanswered.replyTo().tell(new Flushed(flushedSnapshot()));
         unanswered = null;
-        getContext().stop(scrubber);
-        scrubber = spawnScrubber();
         scheduleCheckpoint();
         releaseFlushed();
         beginCompaction();
@@ -265,9 +265,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         long passedBefore = current.passedRecords();
         try {
             current.step(pacing.batchRecords());
-        } catch (UncheckedIOException e) {
-            // The compaction has reported damage, so that a snapshot replaces the store.
-            if (!MvccStore.isDamage(e)) throw e;
+        } catch (CorruptStoreException e) {
             timers.startSingleTimer(new RemoveBatch(), Duration.ofMinutes(1));
             return;
         }

@@ -92,7 +92,7 @@ public final class ClusterInfoService {
     private static boolean needsPeers(MemberApi waiting) {
         var voters = waiting.state().membership().voters();
         boolean alone = voters.size() == 1 && voters.contains(waiting.memberId());
-        return !voters.isEmpty()
+        return !waiting.state().members().all().isEmpty()
                 && !alone
                 && waiting.state().appliedIndex() >= waiting.status().commitIndex();
     }

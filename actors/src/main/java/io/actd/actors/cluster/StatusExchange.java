@@ -17,6 +17,8 @@ import java.util.concurrent.CompletionStage;
  * the age of an announcement would look like lag. Thread-safe.
  */
 public final class StatusExchange {
+    private static final String CORRUPT = "its store is corrupt";
+
     private final MemberApi member;
     private final MemberConfig.Reconfiguration config;
     private final PeerQueries queries;
@@ -48,6 +50,11 @@ public final class StatusExchange {
         return !status.getVersion().isEmpty();
     }
 
+    /** Returns whether the member has responded, and knows of no damage that would keep it from sending a snapshot. */
+    public static boolean hasIntactStore(MemberStatus status) {
+        return hasResponded(status) && !status.getProblem().equals(CORRUPT);
+    }
+
     /** See {@link MemberApi#reportStarting}. */
     public void reportStarting(boolean notServingYet) {
         starting = notServingYet;
@@ -73,7 +80,9 @@ public final class StatusExchange {
     }
 
     private String problem() {
-        if (member.state().isCorrupt()) return "its store is corrupt";
+        var state = member.state();
+        if (state.isCorrupt() || state.store().damage().tableDamage() != null) return CORRUPT;
+        if (state.awaitsRepair()) return "its next entry needs a corrupt record";
         var shortage = member.shortage();
         if (shortage != null) return shortage.reason();
         return member.state().alarms().active(AlarmType.NONE).stream()

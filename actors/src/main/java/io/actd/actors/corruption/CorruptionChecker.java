@@ -9,18 +9,19 @@ import io.actd.actors.peer.PeerMessage.CorruptionCheck;
 import io.actd.actors.peer.PeerMessage.HashMismatch;
 import io.actd.actors.peer.PeerMessage.HashRequest;
 import io.actd.actors.peer.PeerMessage.HashResponse;
-import io.actd.actors.peer.PeerMessage.SnapshotRequest;
 import io.actd.actors.peer.PeerTransport;
-import io.actd.actors.raft.RaftNode;
-import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.identity.MemberIds;
+import io.actd.protocol.api.AlarmMember;
+import io.actd.protocol.api.AlarmRequest.AlarmAction;
+import io.actd.protocol.api.AlarmType;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -33,9 +34,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules store comparisons and acts on their verdicts. {@link HashCollector} gathers the members' hashes,
- * {@link HashResponder} computes this member's, and {@link StoreRepairer} replaces a corrupt store.
+ * {@link HashResponder} computes this member's, and {@link RevisionComparison} compares their revisions. A store that differs from
+ * the majority is marked as corrupt, and Raft has it replaced.
  *
- * <p>Senders: peers send {@link FromPeer}, and the guardian sends {@link CheckBeforeServing}.
+ * <p>Senders: peers send {@link FromPeer} and {@link Revisions}, and the guardian sends {@link CheckBeforeServing}.
  *
  * <p>Limits: one request per member, one comparison and one hash at a time. Hashing uses a tenth of a thread, and more
  * only while a member waits for the result before it serves clients. It blocks, so the actor runs on the dispatcher for
@@ -50,6 +52,9 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     /** A peer's message about its own store or this member's. */
     public record FromPeer(CorruptionCheck message) implements Command {}
 
+    /** A follower's revision after some recent entries, by their index. */
+    public record Revisions(long peer, Map<Long, Long> byIndex) implements Command {}
+
     /**
      * Compares the stores, and replaces the local one if it is corrupt (spec OP-101).
      *
@@ -60,42 +65,30 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     private enum Tick implements Command {
         COMPARE_STORES,
         COMPARE_COMPACTIONS,
-        /** Repeats while a comparison, a hash request or a repair is pending. */
+        /** Repeats while a comparison, a hash request or the initial check is pending. */
         POLL,
-        HASH_STEP,
-        /** A read, a scrub or a defragmentation may have found damaged data. */
-        READ_FAILURE
+        HASH_STEP
     }
 
-    private record Damage(String reason) implements Command {}
-
-    private record SnapshotOpened(SnapshotReceiver.OpenResponse response) implements Command {}
-
-    /** The member's interfaces and actors that the checker uses, and its settings. */
-    public record Dependencies(
-            MemberApi member,
-            PeerTransport peers,
-            ActorRef<RaftNode.Command> raftNode,
-            ActorRef<SnapshotReceiver.Command> receiver,
-            Clock clock,
-            CorruptionCheckSettings checks) {}
+    /** The member's interfaces that the checker uses, and its settings. */
+    public record Dependencies(MemberApi member, PeerTransport peers, Clock clock, CorruptionCheckSettings checks) {}
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** Delay before the next comparison, if a compaction invalidated the last one. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
+    private static final String RETRY_TIMER = "retry";
+
     /** Pause after a hash step, as a multiple of the step's duration. */
     private static final int PAUSE_FACTOR = 9;
-
-    private static final String OUTVOTED = "its hash differs from the majority's";
 
     private final TimerScheduler<Command> timers;
     private final Dependencies dependencies;
     private final MemberApi member;
     private final HashCollector collector;
     private final HashResponder responder;
-    private final StoreRepairer repairer;
+    private final RevisionComparison revisions = new RevisionComparison();
     private long lastComparedCompaction;
 
     /** The callback of a pending {@link CheckBeforeServing}. */
@@ -121,14 +114,8 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         this.member = dependencies.member();
         this.collector = new HashCollector(member, dependencies.peers(), dependencies.clock());
         this.responder = new HashResponder(member, dependencies.clock(), this::send);
-        this.repairer = new StoreRepairer(
-                dependencies, context.messageAdapter(SnapshotReceiver.OpenResponse.class, SnapshotOpened::new));
         repeat(Tick.COMPARE_STORES, dependencies.checks().periodicInterval());
         repeat(Tick.COMPARE_COMPACTIONS, dependencies.checks().compactHashInterval());
-        if (member.state().isCorrupt()) schedulePoll();
-        var self = context.getSelf();
-        member.state().setReadFailureListener(() -> self.tell(Tick.READ_FAILURE));
-        self.tell(Tick.READ_FAILURE); // a defragmentation may have started before this actor
     }
 
     private void repeat(Tick tick, Duration interval) {
@@ -140,19 +127,13 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         switch (command) {
             case FromPeer(HashRequest request) -> onHashRequest(request);
             case FromPeer(HashResponse response) -> onHashResponse(response);
-            case FromPeer(HashMismatch mismatch) -> onCorrupt(OUTVOTED);
-            case FromPeer(SnapshotRequest request) ->
-                dependencies.raftNode().tell(new RaftNode.SendSnapshot(request.from()));
+            case FromPeer(HashMismatch mismatch) -> markCorrupt();
+            case Revisions reported -> onRevisions(reported);
             case CheckBeforeServing check -> onCheckBeforeServing(check);
-            case SnapshotOpened(SnapshotReceiver.Opened opened) ->
-                dependencies.raftNode().tell(new RaftNode.ReplaceStore(opened.snapshot()));
-            case SnapshotOpened(SnapshotReceiver.Unavailable unavailable) -> {} // the next poll retries
             case Tick.COMPARE_STORES -> compareStores();
             case Tick.COMPARE_COMPACTIONS -> compareCompactions();
             case Tick.POLL -> poll();
             case Tick.HASH_STEP -> onHashStep();
-            case Tick.READ_FAILURE -> onReadFailure();
-            case Damage(String reason) -> onDamage(reason);
         }
         return this;
     }
@@ -194,7 +175,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     }
 
     private void compareCompactions() {
-        if (!repairer.alarmsOfFormerVoters().isEmpty()) compareStores();
+        if (!alarmsOfFormerVoters().isEmpty()) compareStores();
         var last = member.state().store().lastCompactionHash();
         if (last.isEmpty() || !member.status().isLeader()) return;
         long revision = last.get().hashRevision();
@@ -215,26 +196,45 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         responder.cancel(member.memberId());
         switch (comparison.verdict()) {
             case Equal equal -> completeInitialCheck(true);
-            case Corrupt(Set<Long> members) -> onOutvoted(members, comparison);
+            case Corrupt(Set<Long> members) -> onOutvoted(members, "hashes at " + comparison);
             case Undecided(Set<Long> members) -> onUndecided(members, comparison);
         }
         getContext().getLog().info("finished peer corruption check"); // spec OP-102
         if (member.status().isLeader() && comparison.hasMajority() && comparison.votersAgree())
-            repairer.alarmsOfFormerVoters().forEach(repairer::clearAlarm);
+            alarmsOfFormerVoters().forEach(this::clearAlarm);
         // A compaction ran before this member's own hash was complete.
         if (!comparison.isKnown(member.memberId()) && !member.state().isCorrupt())
-            timers.startSingleTimer("retry", Tick.COMPARE_STORES, RETRY_DELAY);
+            timers.startSingleTimer(RETRY_TIMER, Tick.COMPARE_STORES, RETRY_DELAY);
     }
 
-    private void onOutvoted(Set<Long> members, HashComparison comparison) {
-        for (long corrupt : members) {
-            getContext()
-                    .getLog()
-                    .error("the data of member {} is corrupt; hashes at {}", MemberIds.hex(corrupt), comparison);
-            if (corrupt == member.memberId()) onCorrupt(OUTVOTED);
-            else dependencies.peers().send(new HashMismatch(member.memberId(), corrupt, comparison.revision()));
+    private void onRevisions(Revisions reported) {
+        var state = member.state();
+        if (state.isCorrupt()) return;
+        revisions.record(member.memberId(), state.revisionSamples());
+        revisions.record(reported.peer(), reported.byIndex());
+        var mismatch = revisions.compare(member.memberId(), reported.peer(), state.membership());
+        if (mismatch == null) return;
+        if (!mismatch.outvoted().isEmpty()) {
+            onOutvoted(mismatch.outvoted(), "revisions at " + mismatch);
+        } else if (!timers.isTimerActive(RETRY_TIMER)) {
+            // The next samples usually give a majority. Otherwise the hashes decide about an alarm.
+            getContext().getLog().error("found data inconsistency with peers; revisions at {}", mismatch);
+            timers.startSingleTimer(RETRY_TIMER, Tick.COMPARE_STORES, RETRY_DELAY);
         }
-        if (!members.contains(member.memberId())) completeInitialCheck(true);
+    }
+
+    private void onOutvoted(Set<Long> members, String evidence) {
+        for (long corrupt : members) {
+            getContext().getLog().error("the data of member {} is corrupt; {}", MemberIds.hex(corrupt), evidence);
+            if (corrupt == member.memberId()) markCorrupt();
+            else
+                dependencies
+                        .peers()
+                        .send(new HashMismatch(
+                                member.memberId(),
+                                corrupt,
+                                member.state().store().revision()));
+        }
     }
 
     private void onUndecided(Set<Long> members, HashComparison comparison) {
@@ -243,25 +243,35 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         boolean ofCompaction = comparison.revision() == lastComparedCompaction;
         boolean onlyReplicasDiffer = member.state().members().rules().hasReplicas() && comparison.votersAgree();
         if (initialCheck == null && !onlyReplicasDiffer)
-            repairer.raiseAlarm(ofCompaction ? 0 : Collections.min(members));
+            proposeAlarm(AlarmAction.ACTIVATE, ofCompaction ? 0 : Collections.min(members));
         completeInitialCheck(false);
     }
 
-    private void onReadFailure() {
-        var reason = member.state().takeReadFailure();
-        if (reason != null) onDamage(reason);
+    private void markCorrupt() {
+        if (!member.state().isCorrupt()) member.state().markCorrupt("its data differs from the majority's");
     }
 
-    private void onDamage(String reason) {
-        // The only voter reacts with an alarm, which would be lost before it has elected itself.
-        if (repairer.isOnlyVoter() && !member.status().hasLeader())
-            timers.startSingleTimer(Damage.class, new Damage(reason), POLL_INTERVAL);
-        else onCorrupt(reason);
+    /** Returns the CORRUPT alarms that name a replica or a removed member, if the cluster has replicas. */
+    private List<AlarmMember> alarmsOfFormerVoters() {
+        var members = member.state().members();
+        if (!members.rules().hasReplicas()) return List.of();
+        return member.state().alarms().active(AlarmType.CORRUPT).stream()
+                .filter(alarm -> members.isReplica(alarm.getMemberID()) || members.wasRemoved(alarm.getMemberID()))
+                .toList();
     }
 
-    private void onCorrupt(String reason) {
-        repairer.start(reason);
-        poll();
+    private void clearAlarm(AlarmMember alarm) {
+        getContext()
+                .getLog()
+                .info(
+                        "the voters have the same data; clearing alarm CORRUPT of {}",
+                        MemberIds.hex(alarm.getMemberID()));
+        proposeAlarm(AlarmAction.DEACTIVATE, alarm.getMemberID());
+    }
+
+    /** Ignores the outcome: a lost proposal is repeated by the next comparison. */
+    private void proposeAlarm(AlarmAction action, long memberId) {
+        member.propose(member.alarmCommand(action, memberId, AlarmType.CORRUPT), outcome -> {});
     }
 
     private void completeInitialCheck(boolean consistent) {
@@ -275,8 +285,8 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         if (responder.isHashing() && !timers.isTimerActive(Tick.HASH_STEP))
             getContext().getSelf().tell(Tick.HASH_STEP);
         concludeIfComplete();
-        if (repairer.poll()) completeInitialCheck(true);
-        if (collector.isRunning() || responder.hasRequests() || repairer.isRunning()) schedulePoll();
+        if (!collector.isRunning() && !member.state().isCorrupt()) completeInitialCheck(true);
+        if (collector.isRunning() || responder.hasRequests() || initialCheck != null) schedulePoll();
     }
 
     private void schedulePoll() {
@@ -291,7 +301,6 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         } catch (UncheckedIOException e) {
             getContext().getLog().error("failed to read the store while hashing it", e);
             responder.failAll();
-            onCorrupt("it cannot be read");
             return;
         }
         if (!responder.isHashing()) {

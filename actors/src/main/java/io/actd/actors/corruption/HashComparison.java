@@ -76,7 +76,7 @@ final class HashComparison {
 
     /** Whether more than half of the voters have the same hash. */
     boolean hasMajority() {
-        return majorityHash().isPresent();
+        return majority(hashes, voters).isPresent();
     }
 
     /** Whether the known hashes of the voters are all the same. */
@@ -84,17 +84,18 @@ final class HashComparison {
         return Set.copyOf(Maps.filterKeys(hashes, voters::contains).values()).size() <= 1;
     }
 
-    private Optional<Integer> majorityHash() {
+    /** Returns the value that more than half of the voters have. */
+    static <T> Optional<T> majority(Map<Long, T> byMember, Set<Long> voters) {
         var votes =
-                HashMultiset.create(Maps.filterKeys(hashes, voters::contains).values());
+                HashMultiset.create(Maps.filterKeys(byMember, voters::contains).values());
         return votes.stream()
-                .filter(hash -> votes.count(hash) > voters.size() / 2)
+                .filter(value -> votes.count(value) > voters.size() / 2)
                 .findFirst();
     }
 
     Verdict verdict() {
         if (Set.copyOf(hashes.values()).size() <= 1) return new Equal();
-        var right = majorityHash();
+        var right = majority(hashes, voters);
         if (right.isPresent()) return new Corrupt(membersDifferingFrom(right.get()));
         var own = hashes.get(self);
         return new Undecided(own == null ? hashes.keySet() : membersDifferingFrom(own));

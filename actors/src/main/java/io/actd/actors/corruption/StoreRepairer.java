@@ -1,122 +1,220 @@
 package io.actd.actors.corruption;
 
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.TransferReason;
+import io.actd.actors.applier.StoreFlusher;
+import io.actd.actors.cluster.StatusExchange;
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.peer.PeerMessage.SnapshotRequest;
-import io.actd.actors.snapshot.SnapshotReceiver;
-import io.actd.persistence.identity.MemberIds;
-import io.actd.protocol.api.AlarmMember;
-import io.actd.protocol.api.AlarmRequest.AlarmAction;
-import io.actd.protocol.api.AlarmType;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerTransport;
+import io.actd.actors.supervision.Supervision;
+import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.backend.CorruptStoreException;
+import io.actd.persistence.backend.StoreDamage;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.protocol.extension.MemberStatus;
 import java.time.Duration;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Signal;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Marks this member's store as corrupt and requests snapshots from the leader until one has replaced it. A leader first
- * transfers its leadership. Where no repair is possible, it raises the CORRUPT alarm. Confined to the
- * {@link CorruptionChecker}.
+ * Acts on the damage that the store has found, and supplies the peers with the records that they ask for (ADR 25).
+ *
+ * <p>The {@link RecordFetcher} repairs damaged records. If that cannot help, this actor marks the store as corrupt, and Raft has it
+ * replaced. It does so only while another voter has an intact store, because a damaged store serves more than none.
+ *
+ * <p>Senders: the store and the applier send {@link Check}, and each peer one request at a time. Reads wait for this actor, so it has a
+ * dispatcher of its own. On failure: restarted with its child, the {@link Scrubber}. The store remembers the damage.
  */
-final class StoreRepairer {
-    private static final Logger LOG = LoggerFactory.getLogger(StoreRepairer.class);
-    private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.Command> {
+    /** What an operator can do about damage that no member can repair. */
+    public static final String ADVICE =
+            "restore a backup, or stop the member and run \"actdutl salvage --data-dir DIR --output-dir NEW_DIR\"";
 
-    private final CorruptionChecker.Dependencies dependencies;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+
+    /** The messages of the repairer. */
+    public sealed interface Command {}
+
+    /** The store may have new damage, or may have been replaced. */
+    public enum Check implements Command {
+        INSTANCE
+    }
+
+    /** A peer asks for records. */
+    public record Requested(PeerMessage.RecordRequest request) implements Command {}
+
+    /** A peer has responded to this member's request for records. */
+    public record Received(PeerMessage.RecordResponse response) implements Command {}
+
+    private record VoterStatus(MvccStore about, MemberStatus status) implements Command {}
+
+    private enum Timer implements Command {
+        ASK_VOTERS,
+        WARN
+    }
+
+    /** What the repairer uses of its member. */
+    public record Dependencies(
+            MemberApi member, PeerTransport peers, Environment environment, Duration electionTimeout) {}
+
+    private final TimerScheduler<Command> timers;
+    private final Dependencies dependencies;
     private final MemberApi member;
-    private final ActorRef<SnapshotReceiver.OpenResponse> replyTo;
-    private boolean running;
-    private long attemptNanos;
+    private final MvccStore store;
+    private final StoreDamage damage;
+    private final RecordFetcher fetcher;
+    private final ActorRef<Scrubber.Command> scrubber;
+    private boolean reportedCorruption;
 
-    /** An entry was proposed that makes the leader's store newer than this one. */
-    private boolean noOpProposed;
+    /** Creates the behavior, which must be spawned on {@link #dispatcher()}. */
+    public static Behavior<Command> create(Dependencies dependencies) {
+        return Behaviors.setup(
+                context -> Behaviors.withTimers(timers -> new StoreRepairer(context, timers, dependencies)));
+    }
 
-    /** @param replyTo receives each snapshot that is ready to replace the store */
-    StoreRepairer(CorruptionChecker.Dependencies dependencies, ActorRef<SnapshotReceiver.OpenResponse> replyTo) {
+    /** Returns the dispatcher for this actor, which blocks. */
+    public static DispatcherSelector dispatcher() {
+        return DispatcherSelector.fromConfig("actd.repair-dispatcher");
+    }
+
+    /** Each instance looks after one store. */
+    private StoreRepairer(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
+        super(context);
+        context.setLoggerName(StoreRepairer.class); // otherwise Pekko names the logger after the timer
+        var environment = dependencies.environment();
+        this.timers = timers;
         this.dependencies = dependencies;
         this.member = dependencies.member();
-        this.replyTo = replyTo;
-        this.attemptNanos = dependencies.clock().nanoTime() - RETRY_NANOS;
+        this.store = member.state().store();
+        this.damage = store.damage();
+        this.fetcher = new RecordFetcher(
+                member, dependencies.peers(), store, environment.clock(), dependencies.electionTimeout());
+        this.scrubber = context.spawn(
+                Supervision.supervise(
+                        Scrubber.create(store, environment), environment.failpoints(), Scrubber.ON_FAILURE),
+                "scrubber-" + Long.toUnsignedString(member.nextRequestId()),
+                StoreFlusher.dispatcher());
+        context.watch(scrubber);
+        var self = context.getSelf();
+        damage.setListener(() -> self.tell(Check.INSTANCE));
+        self.tell(Check.INSTANCE);
     }
 
-    boolean isRunning() {
-        return running;
+    @Override
+    public Behavior<Command> onMessage(Command command) {
+        if (member.state().store() != store) return onStoreReplaced().onMessage(command);
+        try {
+            switch (command) {
+                case Check check -> check();
+                case Requested(var request) -> dependencies.peers().send(RecordFetcher.respond(request, store));
+                case Received(var response) -> onReceived(response);
+                case VoterStatus voter -> onVoterStatus(voter);
+                case Timer.ASK_VOTERS -> askVoters();
+                case Timer.WARN -> warn();
+            }
+        } catch (BackendClosedException | CorruptStoreException e) {
+            getContext().getLog().debug("the store was replaced, or has recorded further damage", e);
+        }
+        return this;
     }
 
-    boolean isOnlyVoter() {
-        return member.state().membership().voters().equals(Set.of(member.memberId()));
+    @Override
+    public Behavior<Command> onSignal(Signal signal) {
+        if (!(signal instanceof PostStop)) return Behaviors.unhandled();
+        damage.setListener(null);
+        return this;
     }
 
-    /** Marks the store as corrupt, or raises the alarm if no other voter could send a snapshot. */
-    void start(String reason) {
-        var state = member.state();
-        if (isOnlyVoter()) {
-            LOG.error("local store is corrupt: {}; no other voter has a copy, so restore it from a backup", reason);
-            raiseAlarm(member.memberId());
-        } else if (!state.isCorrupt()) {
-            LOG.error("local store is corrupt: {}; serving no clients until the leader's snapshot replaces it", reason);
-            state.markCorrupt();
+    private StoreRepairer onStoreReplaced() {
+        if (damage.corruption() != null)
+            getContext().getLog().info("replaced the corrupt local store with the leader's snapshot");
+        timers.cancelAll();
+        getContext().unwatch(scrubber);
+        getContext().stop(scrubber);
+        return new StoreRepairer(getContext(), timers, dependencies);
+    }
+
+    private void check() {
+        if (damage.corruption() != null) {
+            reportCorruption();
+            return;
+        }
+        if (replacementReason() != null && !timers.isTimerActive(Timer.ASK_VOTERS)) {
+            timers.startTimerWithFixedDelay(Timer.ASK_VOTERS, Duration.ZERO, dependencies.electionTimeout());
+            timers.startTimerWithFixedDelay(
+                    Timer.WARN, dependencies.electionTimeout().multipliedBy(2), WARNING_INTERVAL);
+        }
+        if (damage.recordCount() == 0) return;
+        timers.startSingleTimer(Check.INSTANCE, POLL_INTERVAL);
+        fetcher.poll();
+    }
+
+    private void onReceived(PeerMessage.RecordResponse response) {
+        if (fetcher.onResponse(response) > 1) scrubber.tell(Scrubber.Command.SCRUB_SOON);
+        check();
+    }
+
+    /** Returns null unless only a snapshot can help. The peers may have compacted a record that this member's next entry needs. */
+    private @Nullable String replacementReason() {
+        if (damage.tableDamage() != null) return damage.tableDamage();
+        return member.state().awaitsRepair() && fetcher.hasGivenUp()
+                ? "the next entry needs a damaged record that no peer supplies"
+                : null;
+    }
+
+    private void askVoters() {
+        if (replacementReason() == null) {
+            timers.cancel(Timer.ASK_VOTERS);
+            timers.cancel(Timer.WARN);
+            return;
+        }
+        var self = getContext().getSelf();
+        for (long voter : member.state().membership().voters()) {
+            if (voter != member.memberId())
+                member.statusOf(voter).thenAccept(status -> self.tell(new VoterStatus(store, status)));
         }
     }
 
-    /** Advances the repair of a marked store. Returns true once, when the store has been replaced. */
-    boolean poll() {
-        if (member.state().isCorrupt()) {
-            running = true;
-            dependencies.receiver().tell(new SnapshotReceiver.OpenLast(replyTo));
-            requestSnapshotIfDue();
-            return false;
-        }
-        if (!running) return false;
-        running = false;
-        noOpProposed = false;
-        LOG.info("replaced the corrupt local store with the leader's snapshot");
-        return true;
+    /** A member reports its own damage before it asks, so of several that find damage at once, the last keeps its store. */
+    private void onVoterStatus(VoterStatus voter) {
+        var reason = replacementReason();
+        if (reason == null || voter.about() != store || !StatusExchange.hasIntactStore(voter.status())) return;
+        // A voter that has not applied the next entry yet may lack the same record.
+        if (damage.tableDamage() != null
+                || voter.status().getAppliedIndex() > member.state().appliedIndex()) damage.markCorrupt(reason);
     }
 
-    private void requestSnapshotIfDue() {
-        long now = dependencies.clock().nanoTime();
-        if (now - attemptNanos < RETRY_NANOS) return;
-        attemptNanos = now;
-        var status = member.status();
-        if (status.isLeader()) {
-            var voters = new TreeSet<>(member.state().membership().voters());
-            voters.remove(member.memberId());
-            member.connections()
-                    .longestConnected(voters)
-                    .ifPresent(transferee ->
-                            member.transferLeadership(transferee, TransferReason.CORRUPT_STORE, outcome -> {}));
-        } else if (status.hasLeader()) {
-            if (noOpProposed) dependencies.peers().send(new SnapshotRequest(member.memberId(), status.leader()));
-            propose(AlarmAction.GET, 0, AlarmType.NONE);
-            noOpProposed = true;
-        }
+    private void warn() {
+        getContext()
+                .getLog()
+                .error(
+                        "local store is damaged: {}; no other voter with an intact store responds. If there is none, {}",
+                        replacementReason(),
+                        ADVICE);
     }
 
-    /** Raises CORRUPT for that member, or for none if the ID is 0. */
-    void raiseAlarm(long memberId) {
-        propose(AlarmAction.ACTIVATE, memberId, AlarmType.CORRUPT);
-    }
-
-    /** Returns the CORRUPT alarms that name a replica or a removed member, if the cluster has replicas. */
-    List<AlarmMember> alarmsOfFormerVoters() {
-        var members = member.state().members();
-        if (!members.rules().hasReplicas()) return List.of();
-        return member.state().alarms().active(AlarmType.CORRUPT).stream()
-                .filter(alarm -> members.isReplica(alarm.getMemberID()) || members.wasRemoved(alarm.getMemberID()))
-                .toList();
-    }
-
-    void clearAlarm(AlarmMember alarm) {
-        LOG.info("the voters have the same data; clearing alarm CORRUPT of {}", MemberIds.hex(alarm.getMemberID()));
-        propose(AlarmAction.DEACTIVATE, alarm.getMemberID(), alarm.getAlarm());
-    }
-
-    /** Ignores the outcome: a lost proposal is repeated by the next comparison or the next poll. */
-    private void propose(AlarmAction action, long memberId, AlarmType type) {
-        member.propose(member.alarmCommand(action, memberId, type), outcome -> {});
+    private void reportCorruption() {
+        if (reportedCorruption) return;
+        reportedCorruption = true;
+        timers.cancelAll();
+        if (member.status().isLeader())
+            member.listener().onEvent(new MemberEvent.TransferStarted(TransferReason.CORRUPT_STORE));
+        getContext()
+                .getLog()
+                .error(
+                        "local store is corrupt: {}; serving no clients until the leader's snapshot replaces it. If no other voter has an intact store, {}",
+                        damage.corruption(),
+                        ADVICE);
     }
 }

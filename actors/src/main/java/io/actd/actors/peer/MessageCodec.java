@@ -81,7 +81,7 @@ final class MessageCodec {
                 m.responses().forEach(response -> batch.addResponses(encode(response)));
             }
             case PeerMessage.Alive m -> {
-                var alive = out.getAliveBuilder().addAllPeerUrls(m.peerUrls());
+                var alive = out.getAliveBuilder().addAllPeerUrls(m.peerUrls()).putAllRevisions(m.revisions());
                 if (m.version() != null) alive.setVersion(m.version().toString());
             }
             case PeerMessage.Query(var from, var to, var id, HistoryPosition after) ->
@@ -114,7 +114,8 @@ final class MessageCodec {
             }
             case PeerMessage.HashMismatch m ->
                 out.setHashMismatch(PeerProto.HashMismatch.newBuilder().setRevision(m.revision()));
-            case PeerMessage.SnapshotRequest m -> out.setSnapshotRequest(EMPTY);
+            case PeerMessage.RecordRequest m -> out.setRecordRequest(m.body());
+            case PeerMessage.RecordResponse m -> out.setRecordResponse(m.body());
         }
         return out.build();
     }
@@ -144,7 +145,9 @@ final class MessageCodec {
                         .setCommitIndex(m.commitIndex())
                         .setReadRound(m.readRound()));
             case Message.HeartbeatResponse m ->
-                out.setHeartbeatResponse(PeerProto.Heartbeat.newBuilder().setReadRound(m.readRound()));
+                out.setHeartbeatResponse(PeerProto.Heartbeat.newBuilder()
+                        .setReadRound(m.readRound())
+                        .setNeededSnapshotIndex(m.neededSnapshotIndex()));
             case Message.InstallSnapshot m -> out.setInstallSnapshot(encode(m.snapshot()));
             case Message.TimeoutNow m -> out.setTimeoutNow(EMPTY);
             case Message.ForwardedProposal m -> out.setForwardedProposal(encode(m));
@@ -237,7 +240,11 @@ final class MessageCodec {
             }
             case HEARTBEAT_RESPONSE ->
                 raft(new Message.HeartbeatResponse(
-                        from, to, term, in.getHeartbeatResponse().getReadRound()));
+                        from,
+                        to,
+                        term,
+                        in.getHeartbeatResponse().getReadRound(),
+                        in.getHeartbeatResponse().getNeededSnapshotIndex()));
             case INSTALL_SNAPSHOT -> raft(new Message.InstallSnapshot(from, to, term, decode(in.getInstallSnapshot())));
             case TIMEOUT_NOW -> raft(new Message.TimeoutNow(from, to, term));
             case FORWARDED_PROPOSAL -> raft(decode(in.getForwardedProposal(), from, to, term));
@@ -284,7 +291,7 @@ final class MessageCodec {
             case ALIVE -> {
                 var m = in.getAlive();
                 var version = m.getVersion().isEmpty() ? null : ServerVersion.parse(m.getVersion());
-                yield new PeerMessage.Alive(from, to, version, m.getPeerUrlsList());
+                yield new PeerMessage.Alive(from, to, version, m.getPeerUrlsList(), m.getRevisionsMap());
             }
             case STATUS_REQUEST ->
                 new PeerMessage.Query(
@@ -326,7 +333,8 @@ final class MessageCodec {
             }
             case HASH_MISMATCH ->
                 new PeerMessage.HashMismatch(from, to, in.getHashMismatch().getRevision());
-            case SNAPSHOT_REQUEST -> new PeerMessage.SnapshotRequest(from, to);
+            case RECORD_REQUEST -> new PeerMessage.RecordRequest(from, to, in.getRecordRequest());
+            case RECORD_RESPONSE -> new PeerMessage.RecordResponse(from, to, in.getRecordResponse());
             case BODY_NOT_SET -> throw new IllegalArgumentException("unknown message type");
         };
     }

@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends this member's messages to one peer, on two {@link PeerChannel}s (ADR 15). The Pipeline carries snapshots, so that they do not delay
+ * Sends this member's messages to one peer, on two {@link PeerChannel}s (ADR 15). The Pipeline carries snapshots and records, so that they do not delay
  * heartbeats, and the Stream carries everything else. Once the Stream has failed, it uses the Pipeline's connection whenever it has none.
  * It does not do so earlier, so that messages do not change connections while both channels are just connecting.
  *
@@ -138,7 +138,9 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
 
     private void onSend(PeerMessage message) {
         var envelope = MessageCodec.encode(message);
-        var channel = message instanceof PeerMessage.SnapshotChunk ? pipeline : stream;
+        var channel = message instanceof PeerMessage.SnapshotChunk || message instanceof PeerMessage.RecordResponse
+                ? pipeline
+                : stream;
         if (envelope.getSerializedSize() > FrameDecoder.MAX_MESSAGE_BYTES) {
             reportDropped("it is longer than " + FrameDecoder.MAX_MESSAGE_BYTES + " bytes");
         } else if (!channel.offer(message, envelope)) {

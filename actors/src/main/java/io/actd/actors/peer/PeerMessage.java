@@ -1,5 +1,6 @@
 package io.actd.actors.peer;
 
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.actd.protocol.EtcdError;
@@ -9,6 +10,7 @@ import io.actd.raft.Message;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A message between members. Immutable. */
@@ -106,9 +108,12 @@ public sealed interface PeerMessage {
      *
      * @param version the sender's server version; null if not reported
      * @param peerUrls the sender's peer URLs; empty if not reported
+     * @param revisions the revision of the sender's store after some recent entries, by their index; sent only to the leader
      */
-    record Alive(long from, long to, @Nullable ServerVersion version, List<String> peerUrls) implements PeerMessage {
+    record Alive(long from, long to, @Nullable ServerVersion version, List<String> peerUrls, Map<Long, Long> revisions)
+            implements PeerMessage {
         public Alive {
+            revisions = ImmutableSortedMap.copyOf(revisions);
             peerUrls = List.copyOf(peerUrls);
         }
     }
@@ -173,7 +178,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** Messages with which members detect and replace a corrupt store. */
+    /** Messages with which members detect a corrupt store. */
     sealed interface CorruptionCheck extends PeerMessage {}
 
     /**
@@ -197,6 +202,9 @@ public sealed interface PeerMessage {
     /** A majority of the members agrees on the hash at that revision, but the receiver's hash differs. */
     record HashMismatch(long from, long to, long revision) implements CorruptionCheck {}
 
-    /** The sender's store is corrupt, and it needs a snapshot from the leader. */
-    record SnapshotRequest(long from, long to) implements CorruptionCheck {}
+    /** Asks for copies of records that are damaged on the sender. */
+    record RecordRequest(long from, long to, PeerProto.RecordRequest body) implements PeerMessage {}
+
+    /** The response to a {@link RecordRequest}, sent on the Pipeline channel. */
+    record RecordResponse(long from, long to, PeerProto.RecordResponse body) implements PeerMessage {}
 }

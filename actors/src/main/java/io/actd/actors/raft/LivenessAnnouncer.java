@@ -8,6 +8,7 @@ import io.actd.protocol.ServerVersion;
 import io.actd.raft.Membership;
 import io.actd.statemachine.StateMachine;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 
 /**
@@ -43,14 +44,16 @@ final class LivenessAnnouncer {
         ticks = 0;
         var localMember = state.members().find(self);
         List<String> urls = localMember == null ? List.of() : localMember.getPeerURLsList();
-        announce(membership.voters(), status.isLeader(), urls);
-        announce(membership.learners(), status.isLeader(), urls);
+        announce(membership.voters(), status, urls);
+        announce(membership.learners(), status, urls);
     }
 
-    private void announce(SortedSet<Long> recipients, boolean onlyDisconnected, List<String> urls) {
+    private void announce(SortedSet<Long> recipients, RaftStatus status, List<String> urls) {
         for (long peer : recipients) {
-            if (peer == self || (onlyDisconnected && connections.isConnected(peer))) continue;
-            peers.send(new PeerMessage.Alive(self, peer, version, urls));
+            if (peer == self || (status.isLeader() && connections.isConnected(peer))) continue;
+            Map<Long, Long> revisions =
+                    peer == status.leader() && !state.isCorrupt() ? state.revisionSamples() : Map.of();
+            peers.send(new PeerMessage.Alive(self, peer, version, urls, revisions));
         }
     }
 }

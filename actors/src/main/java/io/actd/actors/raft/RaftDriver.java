@@ -15,7 +15,6 @@ import io.actd.raft.Message;
 import io.actd.raft.Raft;
 import io.actd.raft.RecoveredState;
 import io.actd.raft.SnapshotMetadata;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -42,9 +41,6 @@ final class RaftDriver {
     private final LivenessAnnouncer announcer;
     private final InitialTickAdvance tickAdvance;
     private final TickCoalescer tickCoalescer;
-
-    /** The peers that have asked for a snapshot, until it is sent. */
-    private final Set<Long> corruptPeers = new HashSet<>();
 
     /** The index that the applier is waiting to be persisted; {@link Long#MAX_VALUE} if there is none. */
     private long awaitedIndex = Long.MAX_VALUE;
@@ -129,8 +125,6 @@ final class RaftDriver {
             case RaftNode.FromSender from -> onSnapshotSent(from.finished());
             case RaftNode.FromReceiver from -> feed(effects.installer.onOpenResponse(from.response()));
             case RaftNode.SnapshotAcknowledged acknowledged -> effects.senders.onAck(acknowledged.ack());
-            case RaftNode.SendSnapshot send -> onSendSnapshot(send.peer());
-            case RaftNode.ReplaceStore replace -> applier.tell(new Applier.Replace(replace.snapshot()));
             case RaftNode.FlushStore flush -> applier.tell(Applier.FlushDue.INSTANCE);
             case RaftNode.CommitNotificationDue due -> effects.notifier.sendDue();
             case RaftNode.Tick tick -> onTick();
@@ -179,7 +173,7 @@ final class RaftDriver {
 
     void stopLeading() {
         effects.stopLeading();
-        corruptPeers.clear();
+
         dependencies.applier().lessor().tell(Lessor.Demoted.INSTANCE);
     }
 
@@ -298,18 +292,15 @@ final class RaftDriver {
         compactor.saveIfDue(snapshot, raft().retainAfterIndex());
     }
 
-    private void onSendSnapshot(long peer) {
-        if (status().isLeader() && !dependencies.state().isCorrupt()) {
-            // The peer drops a snapshot that is not newer than its store, and asks again.
-            applier.tell(Applier.FlushDue.INSTANCE);
-            corruptPeers.add(peer);
-            effects.senders.startIfIdle(peer);
-        }
+    private void reportLostStore() {
+        // The index is read first, so that the core recognizes a store that the applier is about to replace.
+        long appliedIndex = dependencies.state().appliedIndex();
+        if (dependencies.state().isCorrupt()) feed(new Event.StoreLost(appliedIndex));
     }
 
     private void onSnapshotSent(SnapshotSender.Finished finished) {
         if (effects.senders.onFinished(finished)) {
-            boolean corrupt = corruptPeers.remove(finished.peer());
+            boolean corrupt = raft().hasLostStore(finished.peer());
             dependencies
                     .listener()
                     .onEvent(new MemberEvent.SnapshotSent(finished.peer(), finished.delivered(), corrupt));
@@ -321,6 +312,7 @@ final class RaftDriver {
 
     private void onTick() {
         if (!tickCoalescer.acceptTick()) return;
+        reportLostStore();
         compactor.recordLogBytes(raft().logBytes());
         requests.tick(status());
         int ticks = 1 + tickAdvance.ticksToSkip(status(), raft().membership());

@@ -3,7 +3,6 @@ package io.actd.actors.raft;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.applier.Applier;
-import io.actd.actors.applier.ReceivedSnapshot;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.snapshot.SnapshotReceiver;
@@ -91,12 +90,6 @@ public final class RaftNode extends RoleBehavior {
 
     /** A peer has acknowledged snapshot chunks. */
     public record SnapshotAcknowledged(SnapshotAck ack) implements Shared {}
-
-    /** Sends a snapshot to a peer whose log is up to date but whose store is corrupt. */
-    public record SendSnapshot(long peer) implements Shared {}
-
-    /** Replaces this member's corrupt store with a newer snapshot. */
-    public record ReplaceStore(ReceivedSnapshot snapshot) implements Shared {}
 
     record FromSender(SnapshotSender.Finished finished) implements Shared {}
 

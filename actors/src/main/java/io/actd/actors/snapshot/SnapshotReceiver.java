@@ -27,8 +27,8 @@ import org.slf4j.event.Level;
 /**
  * Receives snapshots from leaders, and loads the latest complete one when it is to be installed.
  *
- * <p>Senders: the peer message router sends {@link Chunk}, the {@code RaftNode} {@link Open}, the
- * {@code CorruptionChecker} {@link OpenLast}. Bounds: one transfer at a time, limited by its sender's window; a newer
+ * <p>Senders: the peer message router sends {@link Chunk}, the {@code RaftNode} {@link Open}.
+ * Bounds: one transfer at a time, limited by its sender's window; a newer
  * transfer replaces it (D18). Failures: if a transfer is interrupted, its store is kept and the next transfer resumes in
  * it. If the data is corrupt or cannot be written, the sender is notified and the store is deleted. If this actor fails,
  * the member stops. Runs on the blocking dispatcher.
@@ -43,15 +43,9 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     /** Loads this snapshot, which the Raft core wants to install. */
     public record Open(SnapshotMetadata metadata, ActorRef<OpenResponse> replyTo) implements Command {}
 
-    /**
-     * Loads the latest complete snapshot to replace a corrupt store. There is no response unless an unapplied one
-     * exists.
-     */
-    public record OpenLast(ActorRef<OpenResponse> replyTo) implements Command {}
-
     private record Tick() implements Command {}
 
-    /** The response to {@link Open} and {@link OpenLast}. */
+    /** The response to {@link Open}. */
     public sealed interface OpenResponse {
         SnapshotMetadata metadata();
     }
@@ -117,10 +111,6 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         switch (command) {
             case Chunk(SnapshotChunk chunk) -> onChunk(chunk);
             case Open open -> onOpen(open);
-            case OpenLast open -> {
-                if (complete != null && !isApplied(complete.metadata()))
-                    onOpen(new Open(complete.metadata(), open.replyTo()));
-            }
             case Tick tick -> onTick();
         }
         return this;
@@ -250,10 +240,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
 
     private void onOpen(Open open) {
         var metadata = open.metadata();
-        if (opened != null && opened.metadata().id().equals(metadata.id())) {
-            open.replyTo().tell(opened); // it may still be waiting to replace a corrupt store
-            return;
-        }
+
         if (complete == null || !complete.metadata().id().equals(metadata.id())) {
             open.replyTo().tell(new Unavailable(metadata));
             return;

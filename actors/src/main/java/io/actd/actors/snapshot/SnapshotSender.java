@@ -166,8 +166,8 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
             try {
                 send(readChunk());
             } catch (UncheckedIOException e) {
-                getContext().getLog().error("failed to read snapshot from store", e);
-                source.state().store().reportIfDamaged(e);
+                getContext().getLog().error("failed to read snapshot from store: {}", e.getMessage());
+
                 return fail("store is unreadable");
             }
         }

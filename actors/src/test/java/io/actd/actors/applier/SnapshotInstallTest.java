@@ -104,7 +104,8 @@ class SnapshotInstallTest {
                         Duration.ofMillis(100),
                         environment,
                         MemberMetrics.NONE,
-                        event -> {}),
+                        event -> {},
+                        () -> {}),
                 owner.ref()));
     }
 

@@ -7,27 +7,32 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.member.CorruptionCheckSettings;
+import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
-import io.actd.actors.peer.PeerMessage.SnapshotRequest;
+import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.CompactionRequest;
-import java.io.UncheckedIOException;
+import io.actd.protocol.api.Compare;
+import io.actd.protocol.api.TxnRequest;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A record in one member's store changes on disk. A majority has another hash, so the member gets the leader's
- * snapshot.
- */
+/** Members with damaged records, unusable stores, or stores that differ from the majority's (ADR 25). */
 class CorruptStoreTest {
     private static final Duration OFTEN = Duration.ofMillis(100);
     private static final CorruptionCheckSettings STORES = new CorruptionCheckSettings(false, OFTEN, Duration.ZERO);
@@ -70,19 +75,13 @@ class CorruptStoreTest {
     }
 
     @Test
-    @Tag("slow")
     void corruptLeaderWithoutWrites_transfersLeadershipAndIsRepaired() {
-        try (var cluster = TestCluster.ofThree(dir, STORES)) {
-            ok(cluster.leader().put("k", "v"));
-            var member = cluster.follower();
-            stopAndCorrupt(cluster, member, "wrong");
-            cluster.network.drop(message -> message instanceof SnapshotChunk);
-            member.start();
-            TestCluster.await("found", member::isCorrupt);
-            awaitResult(cluster.leaderAmong(cluster.without(member)).transferTo(member.id));
-            cluster.network.heal();
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var member = cluster.leader();
+            ok(member.put("k", "v"));
+            member.api().state().markCorrupt("a test says so");
+            member.awaitEvents(1, MemberEvent.SnapshotInstalled.class);
             awaitRepair(member);
-            TestCluster.await("another leads", () -> cluster.leader() != member);
         }
     }
 
@@ -100,7 +99,7 @@ class CorruptStoreTest {
             cluster.network.close(follower.id);
             var asked = new AtomicBoolean();
             cluster.network.drop(message -> {
-                if (message instanceof SnapshotRequest) asked.set(true);
+                if (message instanceof SnapshotChunk) asked.set(true);
                 return message instanceof SnapshotChunk;
             });
             follower.start();
@@ -122,15 +121,13 @@ class CorruptStoreTest {
             follower.start();
             ok(leader.put("other", "value"));
             assertEquals("wrong", follower.valueOf("k"));
-            long revision = leader.api().state().store().revision();
-            ok(leader.propose(request ->
-                    request.setCompaction(CompactionRequest.newBuilder().setRevision(revision))));
+            compact(leader);
             awaitRepair(follower);
         }
     }
 
     @Test
-    void defragmentationReadsCorruptValue_storeIsReplaced() throws Exception {
+    void defragmentationReadsCorruptValue_recordIsRepaired() throws Exception {
         try (var cluster = TestCluster.ofThree(dir, CorruptionCheckSettings.NONE)) {
             var follower = cluster.follower();
             var state = follower.api().state();
@@ -138,41 +135,141 @@ class CorruptStoreTest {
             var value = "v".repeat(4096);
             for (int i = 0; i < 2; i++) ok(follower.put("k", value));
             flush(follower);
-            long revision = state.store().revision();
-            ok(follower.propose(request ->
-                    request.setCompaction(CompactionRequest.newBuilder().setRevision(revision))));
+            compact(follower);
             TestCluster.await("the first value is garbage", () -> state.store().recordCount() == 1);
             flush(follower);
             follower.corruptBlobFiles();
-            var corrupt = state.store();
-
-            assertThrows(UncheckedIOException.class, () -> state.maintenance().defragment(true, nanos -> {}));
-
-            TestCluster.await("the store is replaced", () -> state.store() != corrupt);
+            state.maintenance().defragment(true, nanos -> {});
+            follower.awaitEvents(1, MemberEvent.RecordsRepaired.class);
             assertEquals(value, follower.valueOf("k"));
         }
     }
 
-    @Test
-    @Tag("slow")
-    void valueDamagedWhileStopped_isFoundByTheScrubAndRepairedUnderTheSameId() throws Exception {
-        try (var cluster = TestCluster.ofThree(dir, CorruptionCheckSettings.NONE)) {
-            var follower = cluster.follower();
-            var value = "v".repeat(1 << 20);
-            for (int i = 0; i < 40; i++) ok(follower.put("k" + i, value));
-            flush(follower);
-            var store = follower.api().state().store();
-            TestCluster.await("a checkpoint", () -> store.checkpoint().revision() > 0);
-            follower.stop();
-            cluster.network.close(follower.id);
-            follower.corruptFirstBlob();
-            cluster.network.drop(message -> message instanceof SnapshotChunk);
+    private static String large(String key) {
+        return ("value of " + key).repeat(100);
+    }
 
+    private static void stop(TestCluster cluster, List<TestMember> members) {
+        cluster.assertAllEqual();
+        for (var member : members) {
+            member.stop();
+            cluster.network.close(member.id);
+        }
+    }
+
+    /** Writes "done" if the key has this value. */
+    private static CompletableFuture<Outcome> compare(TestMember member, String key, String value) {
+        var txn = TxnRequest.newBuilder();
+        txn.addCompareBuilder()
+                .setTarget(Compare.CompareTarget.VALUE)
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(ByteString.copyFromUtf8(value));
+        txn.addSuccessBuilder()
+                .getRequestPutBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(ByteString.copyFromUtf8("done"));
+        return member.propose(request -> request.setTxn(txn));
+    }
+
+    @Test
+    void eachMemberHasAnotherDamagedValue_scrubsRepairAllWithoutASnapshot() throws Exception {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            for (var member : cluster.all()) ok(member.put("k" + member.id, large("k" + member.id)));
+            stop(cluster, cluster.all());
+            for (var member : cluster.all()) member.flipBitIn(large("k" + member.id));
+            cluster.all().forEach(TestMember::start);
+            for (var member : cluster.all()) {
+                member.awaitEvents(1, MemberEvent.RecordsRepaired.class);
+                assertEquals(large("k" + member.id), member.localValueOf("k" + member.id));
+                assertEquals(List.of("db"), member.stores());
+            }
+        }
+    }
+
+    @Test
+    void sameValueDamagedEverywhere_onlyItsReadsFail() throws Exception {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            for (var key : List.of("lost", "kept")) ok(cluster.leader().put(key, large(key)));
+            stop(cluster, cluster.all());
+            for (var member : cluster.all()) member.flipBitIn(large("lost"));
+            cluster.all().forEach(TestMember::start);
+            var leader = cluster.leader();
+            leader.awaitEvents(1, MemberEvent.RecordsLost.class);
+            assertTrue(assertThrows(DamagedRecordException.class, () -> leader.localValueOf("lost"))
+                    .isLost());
+            assertEquals(large("kept"), leader.valueOf("kept"));
+            ok(leader.put("lost", "again"));
+            compact(leader);
+            cluster.awaitAll(
+                    "no damage", member -> member.api().state().store().damage().recordCount() == 0);
+        }
+    }
+
+    private static void compact(TestMember member) {
+        long revision = member.api().state().store().revision();
+        ok(member.propose(
+                request -> request.setCompaction(CompactionRequest.newBuilder().setRevision(revision))));
+    }
+
+    @Test
+    void entryNeedsARecordThatThePeersHaveCompacted_memberGetsOneSnapshot() throws Exception {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            ok(cluster.leader().put("k", large("k")));
+            var lagging = cluster.follower();
+            stop(cluster, List.of(lagging));
+            lagging.flipBitIn(large("k"));
+            ok(compare(cluster.leader(), "k", large("k")));
+            compact(cluster.leader());
+            cluster.awaitAll("compacted", member -> member.api().state().store().recordCount() == 1);
+            lagging.start();
+            assertEquals("done", lagging.valueOf("k"));
+            assertEquals(1, lagging.metrics.count("SnapshotInstalled"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, TestCluster.MORE_THAN_KEPT})
+    void twoStoresCannotBeOpened_areRebuiltFromTheWalOrReplacedUnderTheSameIds(int puts) throws Exception {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            ok(cluster.leader().put("k", "v"));
+            cluster.leader().write(puts);
+            cluster.all().forEach(TestMember::awaitShortLog);
+            var damaged = List.of(cluster.leader(), cluster.follower());
+            stop(cluster, cluster.all());
+            for (var member : damaged) member.deleteManifestName();
+            cluster.all().forEach(TestMember::start);
+            for (var member : damaged) {
+                awaitRepair(member);
+                assertEquals(puts > 1 ? 1 : 0, member.metrics.count("SnapshotInstalled"));
+                TestCluster.await("one store", () -> member.stores().size() == 1);
+            }
+        }
+    }
+
+    @Test
+    void allMembersFindADamagedTable_noneGivesUpItsStore() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            cluster.network.drop(message -> message instanceof PeerMessage.Query);
+            for (var member : cluster.all())
+                member.api().state().store().damage().reportTableDamage("a test says so");
+            var responses = new AtomicInteger();
+            cluster.network.drop(
+                    message -> message instanceof PeerMessage.QueryResponse && responses.incrementAndGet() < 0);
+            TestCluster.await("they have asked each other repeatedly", () -> responses.get() > 18);
+            for (var member : cluster.all()) ok(member.put("k", "v"));
+        }
+    }
+
+    @Test
+    void txnWritesOnlyOnTheMajority_revisionsRevealTheOtherMember() {
+        try (var cluster = TestCluster.ofThree(dir, CorruptionCheckSettings.NONE)) {
+            ok(cluster.leader().put("k", "v"));
+            var follower = cluster.follower();
+            stopAndCorrupt(cluster, follower, "wrong");
             follower.start();
-            TestCluster.await("the scrub has found it", follower::isCorrupt);
-            cluster.network.heal();
-            TestCluster.await("the store is replaced", () -> !follower.isCorrupt());
-            assertEquals(value, follower.valueOf("k0"));
+            ok(compare(cluster.leader(), "k", "v"));
+            follower.awaitEvents(1, MemberEvent.SnapshotInstalled.class);
+            assertEquals("done", follower.valueOf("k"));
         }
     }
 

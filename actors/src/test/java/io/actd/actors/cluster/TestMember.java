@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -63,6 +64,7 @@ import io.actd.statemachine.kv.Range;
 import io.actd.statemachine.testkit.Operations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -410,9 +412,25 @@ public final class TestMember {
         for (var file : blobFiles()) Files.write(file, new byte[(int) Files.size(file)], StandardOpenOption.WRITE);
     }
 
-    /** Damages the oldest value that is in a blob file. */
-    void corruptFirstBlob() throws IOException {
-        Files.write(blobFiles().getFirst(), new byte[100], StandardOpenOption.WRITE);
+    /** Flips one bit in the value of a blob file that has this text. */
+    void flipBitIn(String text) throws IOException {
+        for (var file : blobFiles()) {
+            var content = Files.readAllBytes(file);
+            int at = Bytes.indexOf(content, text.getBytes(StandardCharsets.UTF_8));
+            if (at < 0) continue;
+            content[at] ^= 1;
+            Files.write(file, content, StandardOpenOption.WRITE);
+            return;
+        }
+        throw new AssertionError("no blob file has " + text);
+    }
+
+    /** Makes its store impossible to open. The member must not run. */
+    void deleteManifestName() throws IOException {
+        Files.delete(config.dataDir()
+                .resolve("member/snap")
+                .resolve(stores().getFirst())
+                .resolve("CURRENT"));
     }
 
     private List<Path> blobFiles() throws IOException {

@@ -23,6 +23,7 @@ import io.actd.raft.SnapshotMetadata;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -50,7 +51,7 @@ final class SampleMessages {
                 new Message.AppendEntriesResponse(1, 2, 7, 83, false, EntryId.ZERO),
                 new Message.AppendEntriesResponse(1, 2, 7, 80, true, new EntryId(5, 77)),
                 new Message.Heartbeat(1, 2, 7, 80, 12),
-                new Message.HeartbeatResponse(1, 2, 7, 12),
+                new Message.HeartbeatResponse(1, 2, 7, 12, 90),
                 new Message.InstallSnapshot(1, 2, 7, METADATA),
                 new Message.TimeoutNow(1, 2, 7),
                 new Message.ForwardedProposal(
@@ -96,12 +97,30 @@ final class SampleMessages {
                 new PeerMessage.HashRequest(1, 2, 100, -1, true),
                 new PeerMessage.HashResponse(1, 2, 100, 90, true, -7),
                 new PeerMessage.HashMismatch(1, 2, 100),
-                new PeerMessage.SnapshotRequest(1, 2),
+                new PeerMessage.RecordRequest(
+                        1,
+                        2,
+                        PeerProto.RecordRequest.newBuilder()
+                                .setId(4)
+                                .addKeys(ByteString.copyFromUtf8("key"))
+                                .build()),
+                new PeerMessage.RecordResponse(
+                        1,
+                        2,
+                        PeerProto.RecordResponse.newBuilder()
+                                .setId(4)
+                                .addCopies(PeerProto.RecordResponse.Copy.newBuilder()
+                                        .setKey(ByteString.copyFromUtf8("key")))
+                                .build()),
                 new PeerMessage.RepeatedProposal(
                         new Message.ForwardedProposal(1, 2, 7, Entry.Type.NORMAL, List.of(payload("put a")))),
-                new PeerMessage.Alive(1, 2, null, List.of()),
+                new PeerMessage.Alive(1, 2, null, List.of(), Map.of()),
                 new PeerMessage.Alive(
-                        1, 2, new ServerVersion(3, 6), List.of("http://10.0.0.1:2380", "http://[::1]:2380")),
+                        1,
+                        2,
+                        new ServerVersion(3, 6),
+                        List.of("http://10.0.0.1:2380", "http://[::1]:2380"),
+                        Map.of(8L, 5L)),
                 new LeaderRequest(
                         1, 2, 8, LeaseKeepAliveRequest.newBuilder().setID(5).build()),
                 new LeaderRequest(1, 2, 8, LeaseTimeToLiveRequest.getDefaultInstance()),

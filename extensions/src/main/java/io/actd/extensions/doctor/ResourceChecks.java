@@ -3,8 +3,10 @@ package io.actd.extensions.doctor;
 import static io.actd.extensions.doctor.Findings.duration;
 import static io.actd.extensions.doctor.Findings.quoted;
 
+import io.actd.actors.corruption.StoreRepairer;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.extension.ClientActivityResponse;
+import io.actd.protocol.extension.ClusterEvent;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.extension.MetricSample;
 import io.actd.protocol.peer.PeerProto.CertificateValidity;
@@ -22,6 +24,7 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
     private static final double NEARLY_FULL = 0.8;
     private static final long MIN_FREE_BYTES = 512 << 20;
     private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(30);
+    private static final Duration REPAIR_PERIOD = Duration.ofDays(1);
     private static final double FLOOD_SHARE = 0.5;
     private static final long FLOOD_REJECTIONS = 100;
     private static final long FLOOD_WAITING_REQUESTS = 20;
@@ -30,6 +33,7 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
         var report = cluster.of(member).report();
         var resources = report.getResources();
         service();
+        damage(resources);
         fsyncs(report);
         store(resources);
         heap(resources);
@@ -53,6 +57,34 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                 .setAdvice(
                         "It returns by itself once it has space again, or the leader has replaced its corrupt store.")
                 .addCommands("actdctl cluster status");
+    }
+
+    private void damage(Resources resources) {
+        long lost = resources.getLostRecords();
+        if (resources.getDamagedRecords() == 0) {
+            repairs();
+            return;
+        }
+        found.add("damaged-records", name() + " has damaged records")
+                .setCritical(lost > 0)
+                .setEvidence("Damaged records: " + resources.getDamagedRecords()
+                        + ". Without an intact copy on any member: " + lost + ".")
+                .setAdvice(
+                        lost > 0
+                                ? "Its log names the keys. Write or delete them and compact, or " + StoreRepairer.ADVICE
+                                        + "."
+                                : "It repairs them as soon as it reaches a member that has a copy. Start the members that are down.");
+    }
+
+    private void repairs() {
+        cluster.recent(ClusterEvent.Kind.REPAIR, REPAIR_PERIOD)
+                .filter(event -> event.getSummary().startsWith(name() + " "))
+                .findFirst()
+                .ifPresent(last -> found.add("recent-damage", name() + " has had damaged data")
+                        .setEvidence(last.getSummary() + " " + duration(cluster.unixMillis() - last.getUnixMillis())
+                                + " ago.")
+                        .setAdvice("Check its disk, and replace it if this happens again.")
+                        .addCommands("dmesg --level=err,warn"));
     }
 
     private static long meanFsyncMillis(MemberReport report) {

@@ -26,6 +26,7 @@ import java.util.List;
  */
 final class EventRecorder {
     private static final String REQUESTED = "requested by a client";
+    private static final String DAMAGE = "its disk returned wrong data or an error";
     private static final int MAX_NAME_CHARS = 64;
 
     private final StateMachine state;
@@ -61,6 +62,10 @@ final class EventRecorder {
             case MemberEvent.Compacted(var entry) -> recordCompaction(entry);
             case MemberEvent.SnapshotSent sent -> recordSent(sent.peer(), sent.delivered(), sent.corrupt());
             case MemberEvent.SnapshotInstalled(var wasCorrupt) -> recordInstall(wasCorrupt);
+            case MemberEvent.RecordsRepaired(var count, var peer) ->
+                recordRepair("repaired " + records(count) + " from " + name(state, peer), DAMAGE);
+            case MemberEvent.RecordsLost(var count) ->
+                recordRepair("could not repair " + records(count), "no member had an intact copy");
             case MemberEvent.SnapshotDownloaded() -> recordDownload();
             case MemberEvent.Leaving(var lastMessage) -> recordStop(lastMessage);
             case MemberEvent.PeerLeft(var lastMessage) ->
@@ -166,6 +171,16 @@ final class EventRecorder {
                 + state.store().revision();
         history.addEvent(event(Kind.SNAPSHOT, summary, snapshotCause(history.memberId(), wasCorrupt))
                 .setFailure(wasCorrupt));
+        if (wasCorrupt) recordRepair("replaced its store", "the store was corrupt");
+    }
+
+    private void recordRepair(String outcome, String cause) {
+        history.addEvent(event(Kind.REPAIR, name(state, history.memberId()) + " " + outcome, cause)
+                .setFailure(true));
+    }
+
+    private static String records(int count) {
+        return count + (count == 1 ? " damaged record" : " damaged records");
     }
 
     private String snapshotCause(long receiver, boolean corrupt) {

@@ -7,6 +7,7 @@ import io.actd.extensions.NodeStatus;
 import io.actd.extensions.OpenedMember;
 import io.actd.grpc.metrics.HistogramBuckets;
 import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.persistence.backend.StoreDamage;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.extension.MetricSample;
@@ -150,6 +151,10 @@ final class Sampler {
                 .setDiskReserveBytes(SpaceMonitor.reserveBytes(config))
                 .setPendingFsyncMillis(node.pendingFsyncMillis())
                 .setOldRecords(store.recordCount() - store.keyCount())
+                .setDamagedRecords(store.damage().recordCount())
+                .setLostRecords(store.damage().records().stream()
+                        .filter(StoreDamage.DamagedRecord::isLost)
+                        .count())
                 .setCompactedRevision(store.compactedRevision())
                 .setAutoCompaction(!(config.autoCompaction() instanceof MemberConfig.AutoCompaction.Off))
                 .addAllCertificates(node.certificates());

@@ -78,6 +78,11 @@ public record Undo(UndoRequest request) implements Command {
         });
     }
 
+    @Override
+    public boolean readsRecords(State state) {
+        return true;
+    }
+
     private static void write(Event change, WriteTxn txn, LeaseTable leases) {
         var kv = change.getKv();
         if (change.getType() == Event.EventType.DELETE) txn.delete(KeyRange.of(kv.getKey(), ByteString.EMPTY));

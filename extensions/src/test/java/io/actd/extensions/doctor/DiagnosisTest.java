@@ -65,6 +65,21 @@ class DiagnosisTest {
     }
 
     @Test
+    void damage_isCriticalOnlyWithoutACopyAndIsReportedAfterItsRepair() {
+        leader.getResourcesBuilder().setDamagedRecords(2);
+        expect("damaged-records");
+        assertFalse(findings(true).get(0).getCritical());
+        leader.getResourcesBuilder().setLostRecords(1);
+        assertTrue(findings(true).get(0).getCritical());
+        leader.clearResources();
+        events.add(ClusterEvent.newBuilder()
+                .setKind(ClusterEvent.Kind.REPAIR)
+                .setSummary("m1 repaired 2 damaged records from m2")
+                .build());
+        expect("recent-damage");
+    }
+
+    @Test
     void votersFail_quorumComesFirstAndNoRemovalIsAdvised() {
         status.setLeader(0);
         expect("no-leader");

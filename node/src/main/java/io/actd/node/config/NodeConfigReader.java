@@ -121,7 +121,7 @@ record NodeConfigReader(FlagValues flags) {
         return new CorruptionCheckSettings(
                 gates.getOrDefault(FeatureGate.InitialCorruptCheck, false),
                 flags.duration("corrupt-check-time"),
-                gates.getOrDefault(FeatureGate.CompactHashCheck, false)
+                gates.getOrDefault(FeatureGate.CompactHashCheck, true)
                         ? flags.duration("compact-hash-check-time")
                         : Duration.ZERO);
     }

@@ -8,12 +8,12 @@ import java.util.Map;
 
 /**
  * The features that {@code --feature-gates} toggles (spec operations.md §3, OP-21). Unlike in etcd, lease checkpoints
- * are enabled by default and always persisted.
+ * are enabled by default and always persisted, and the hashes of compactions are compared by default.
  */
 public enum FeatureGate {
     StopGRPCServiceOnDefrag(false, Stage.ALPHA),
     InitialCorruptCheck(false, Stage.ALPHA),
-    CompactHashCheck(false, Stage.ALPHA),
+    CompactHashCheck(true, Stage.ALPHA),
     TxnModeWriteWithSharedBuffer(true, Stage.BETA),
     LeaseCheckpoint(true, Stage.ALPHA),
     LeaseCheckpointPersist(true, Stage.ALPHA),

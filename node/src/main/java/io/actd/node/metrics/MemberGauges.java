@@ -62,6 +62,10 @@ final class MemberGauges {
                 "Whether this member rejects clients because it is corrupt, installs a large snapshot, or is a replica without space.",
                 m -> m.serviceError() == null ? 0 : 1);
         registerGauge(
+                "actd_store_damaged_records",
+                "Damaged records that are not repaired yet, up to 4096.",
+                m -> m.state().store().damage().recordCount());
+        registerGauge(
                 "actd_cluster_voters",
                 "Voters.",
                 m -> m.state().membership().voters().size());

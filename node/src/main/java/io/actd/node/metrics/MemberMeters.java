@@ -72,6 +72,8 @@ final class MemberMeters implements MemberMetrics {
     private final MetricFamily<DistributionDataPoint> roundTrips;
     private final CounterDataPoint lateHeartbeats;
     private final CounterDataPoint promotions;
+    private final CounterDataPoint repairedRecords;
+    private final CounterDataPoint replacedStores;
     private final MetricFamily<CounterDataPoint> failedPromotions;
     private final CounterDataPoint slowApplies;
     private final SnapshotMeters snapshots;
@@ -148,6 +150,10 @@ final class MemberMeters implements MemberMetrics {
         lateHeartbeats = registry.counter(
                 "etcd_server_heartbeat_send_failures_total", "Heartbeats that could not be sent in time.");
         promotions = registry.counter("etcd_server_learner_promote_successes", "Learners promoted.");
+        repairedRecords =
+                registry.counter("actd_store_repaired_records_total", "Damaged records that were fetched from a peer.");
+        replacedStores =
+                registry.counter("actd_store_replacements_total", "Corrupt stores that a snapshot has replaced.");
         failedPromotions =
                 registry.counters("etcd_server_learner_promote_failures", "Failed learner promotions.", "Reason");
         slowApplies = registry.counter("etcd_server_slow_apply_total", "Applies that took too long.");
@@ -221,6 +227,8 @@ final class MemberMeters implements MemberMetrics {
     @Override
     public void onEvent(MemberEvent event) {
         if (event instanceof MemberEvent.LeaderChanged(var status) && status.hasLeader()) leaderChanges.inc();
+        if (event instanceof MemberEvent.RecordsRepaired repaired) repairedRecords.inc(repaired.count());
+        if (event instanceof MemberEvent.SnapshotInstalled(var wasCorrupt) && wasCorrupt) replacedStores.inc();
     }
 
     @Override

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Durable storage: buckets of records sorted by their keys as unsigned bytes.
  *
- * <p>Thread-safe. An I/O failure is thrown as {@link java.io.UncheckedIOException} and stops the member. Any use after
+ * <p>Thread-safe. An I/O failure is thrown as {@link java.io.UncheckedIOException}, and damage as {@link CorruptStoreException}.
+ * A read of a damaged value first waits for its {@link #repair}. Any use after
  * {@link #close} throws {@link BackendClosedException}.
  */
 public interface Backend extends AutoCloseable {
@@ -44,6 +45,21 @@ public interface Backend extends AutoCloseable {
      */
     default boolean stage(WriteBatch records) {
         return false;
+    }
+
+    /** Returns the damage that this backend has found. One that verifies nothing may return a new object each time. */
+    default StoreDamage damage() {
+        return new StoreDamage();
+    }
+
+    /** Returns the value of a record of bucket {@code key}, or null if it is absent or damaged. It waits for no repair. */
+    default byte @Nullable [] getIfIntact(byte[] key) {
+        return get(Bucket.KEY, key);
+    }
+
+    /** Durably replaces damaged values with those of these copies that have the right checksum, and returns their number. */
+    default int repair(WriteBatch copies) {
+        return 0;
     }
 
     /** Returns the bytes that records take on disk, including deleted ones. The value may be about a second old. */

@@ -4,6 +4,10 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import java.io.Writer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Keeps the large values of bucket {@code key} in append-only files, and only pointers to them in a database, as WiscKey (Lu et al., 2016) and
  * RocksDB's BlobDB do (ADR 19). A value is durable before its pointer is written, and a file is deleted after its last pointer is durably gone.
  * A crash can therefore leave only unused bytes, which the next {@link #collectBlobs} frees.
+ *
+ * <p>A read that meets a damaged value adds it to the {@link StoreDamage}, and continues once it is repaired (ADR 25).
  */
 public final class BlobBackend implements Backend {
     /**
@@ -29,11 +35,15 @@ public final class BlobBackend implements Backend {
 
     private static final int LOAD_STEP_BYTES = 128 << 10;
 
+    /** How many records after a damaged one are verified with it, so that a damaged block or file is fetched in few requests. */
+    private static final int MAX_NEIGHBORS = 255;
+
     private final Backend database;
     private final PointerTable pointers = new PointerTable();
     private final BlobFiles files;
     private final Sizes sizes;
     private final Environment environment;
+    private final StoreDamage damage;
 
     // Guarded by this.
     private final BlobFiles.Writer writer;
@@ -46,6 +56,7 @@ public final class BlobBackend implements Backend {
         this.files = new BlobFiles(environment.disk(), store.resolve(BLOBS));
         this.sizes = sizes;
         this.environment = environment;
+        this.damage = database.damage();
         this.writer = files.new Writer(sizes.fileBytes);
     }
 
@@ -53,10 +64,77 @@ public final class BlobBackend implements Backend {
     public byte @Nullable [] get(Bucket bucket, byte[] key) {
         try (var reader = files.newReader()) {
             var pointer = bucket == Bucket.KEY ? pointers.find(key) : null;
-            if (pointer != null && !pointer.isInline()) return reader.read(pointer);
+            if (pointer != null && !pointer.isInline()) return read(key, pointer, reader);
             var stored = database.get(bucket, key);
-            return stored == null ? null : reader.resolve(stored);
+            return stored == null ? null : resolve(key, stored, reader);
         }
+    }
+
+    private byte[] resolve(byte[] key, byte[] stored, BlobFiles.Reader reader) {
+        var pointer = BlobPointer.decode(stored);
+        return pointer == null ? stored : read(key, pointer, reader);
+    }
+
+    private byte[] read(byte[] key, BlobPointer pointer, BlobFiles.Reader reader) {
+        try {
+            return reader.read(pointer);
+        } catch (DamagedRecordException e) {
+            if (damage.find(key) == null) report(key, String.valueOf(e.getMessage()));
+            var remaining = damage.awaitRepair(key, environment.clock());
+            var repaired = remaining == null ? getIfIntact(key) : null;
+            if (repaired != null) return repaired;
+            if (remaining != null && remaining.isLost()) e.markLost();
+            throw e;
+        }
+    }
+
+    /** Reports the damaged values from this record up to the next intact one. A view may have had a pointer from before a repair. */
+    private void report(byte[] key, String reason) {
+        var found = new ArrayList<Map.Entry<byte[], BlobPointer>>();
+        try (var reader = files.newReader();
+                var records = database.scan(Bucket.KEY, key, null)) {
+            for (int seen = 0; seen <= MAX_NEIGHBORS && records.next(); seen++) {
+                var pointer = BlobPointer.decode(records.value());
+                if (pointer == null) continue;
+                if (damage.find(records.key()) != null || reader.readIfIntact(pointer) != null) break;
+                found.add(Map.entry(records.key(), pointer));
+            }
+        }
+        if (!found.isEmpty()) damage.add(found, reason, environment.clock().nanoTime());
+    }
+
+    @Override
+    public StoreDamage damage() {
+        return damage;
+    }
+
+    @Override
+    public byte @Nullable [] getIfIntact(byte[] key) {
+        try (var reader = files.newReader()) {
+            var stored = database.get(Bucket.KEY, key);
+            var pointer = stored == null ? null : BlobPointer.decode(stored);
+            var value = pointer == null ? stored : reader.readIfIntact(pointer);
+            if (stored == null || value != null) damage.remove(key);
+            return value;
+        }
+    }
+
+    @Override
+    public synchronized int repair(WriteBatch copies) {
+        var verified = new WriteBatch();
+        var damagedFiles = new HashSet<Long>();
+        for (var copy : copies.mutations()) {
+            var value = Objects.requireNonNull(copy.value());
+            var stored = damage.find(copy.key()) == null ? null : database.get(Bucket.KEY, copy.key());
+            var pointer = stored == null ? null : BlobPointer.decode(stored);
+            if (pointer == null || Checksum.digest(value) != Checksum.digest(pointer.length(), pointer.crc())) continue;
+            verified.mutations().add(copy);
+            damagedFiles.add(pointer.file());
+        }
+        if (verified.isEmpty()) return 0;
+        exclusively(() -> writer.leave(damagedFiles));
+        write(verified, true);
+        return verified.mutations().size();
     }
 
     @Override
@@ -105,6 +183,7 @@ public final class BlobBackend implements Backend {
     private void store(WriteBatch stored, boolean sync) {
         database.write(stored, sync);
         pointers.update(stored);
+        if (damage.recordCount() > 0) stored.mutations().forEach(record -> damage.remove(record.key()));
     }
 
     @Override
@@ -155,8 +234,8 @@ public final class BlobBackend implements Backend {
     @Override
     public BlobUsage collectBlobs(boolean thorough, Runnable afterStep) {
         while (loadPointers()) afterStep.run();
-        var collector =
-                new BlobCollector(files, pointers, sizes.fileBytes, this::exclusively, batch -> store(batch, true));
+        var collector = new BlobCollector(
+                files, pointers, sizes.fileBytes, this::read, this::exclusively, batch -> store(batch, true));
         exclusively(() -> writer.leave(collector.choose(thorough)));
         return collector.run(
                 afterStep, environment.startProgress("defragmenting blob files", Unit.BYTES, collector.bytesToCopy()));
@@ -164,11 +243,19 @@ public final class BlobBackend implements Backend {
 
     @Override
     public void close() {
+        damage.setListener(null);
         database.close();
         files.close();
     }
 
-    private record BlobView(View pointers, BlobFiles.Reader reader) implements View {
+    private final class BlobView implements View {
+        private final View pointers;
+        private final BlobFiles.Reader reader;
+
+        BlobView(View pointers, BlobFiles.Reader reader) {
+            this.pointers = pointers;
+            this.reader = reader;
+        }
 
         @Override
         public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
@@ -184,7 +271,7 @@ public final class BlobBackend implements Backend {
     }
 
     /** Reads a value only if it is asked for. */
-    private static final class BlobCursor implements Cursor {
+    private final class BlobCursor implements Cursor {
         private final Cursor pointers;
         private final BlobFiles.Reader reader;
         private byte @Nullable [] value;
@@ -212,7 +299,7 @@ public final class BlobBackend implements Backend {
 
         @Override
         public byte[] value() {
-            if (value == null) value = reader.resolve(pointers.value());
+            if (value == null) value = resolve(pointers.key(), pointers.value(), reader);
             return value;
         }
 

@@ -31,7 +31,13 @@ final class BlobCollector {
     /** Every start and every collection ends a file early. Above this number, such files are merged. */
     private static final int MAX_SHORT_FILES = 8;
 
+    /** Reads a value, and has it repaired if it is damaged. */
+    interface ValueReader {
+        byte[] read(byte[] key, BlobPointer pointer, BlobFiles.Reader reader);
+    }
+
     private final BlobFiles files;
+    private final ValueReader valueReader;
     private final PointerTable pointers;
     private final BlobFiles.Writer writer;
     private final int fileBytes;
@@ -52,9 +58,11 @@ final class BlobCollector {
             BlobFiles files,
             PointerTable pointers,
             int fileBytes,
+            ValueReader valueReader,
             Consumer<Runnable> exclusively,
             Consumer<WriteBatch> database) {
         this.files = files;
+        this.valueReader = valueReader;
         this.pointers = pointers;
         this.writer = files.new Writer(fileBytes);
         this.fileBytes = fileBytes;
@@ -135,7 +143,14 @@ final class BlobCollector {
     private void relocate(List<Map.Entry<byte[], BlobPointer>> values, Runnable afterStep) {
         var copies = new ArrayList<byte[]>();
         try (var reader = files.newReader()) {
-            for (var value : values) copies.add(writer.append(reader.read(value.getValue())));
+            for (var remaining = values.iterator(); remaining.hasNext(); ) {
+                var value = remaining.next();
+                try {
+                    copies.add(writer.append(valueReader.read(value.getKey(), value.getValue(), reader)));
+                } catch (DamagedRecordException e) {
+                    remaining.remove(); // its file stays until the record is repaired or compacted
+                }
+            }
         }
         writer.flush(true);
         afterStep.run();
@@ -143,7 +158,7 @@ final class BlobCollector {
             var batch = new WriteBatch();
             for (int i = 0; i < copies.size(); i++) {
                 var key = values.get(i).getKey();
-                // A compaction may have deleted the record meanwhile.
+                // A compaction may have deleted the record meanwhile, or a repair may have moved it.
                 if (values.get(i).getValue().equals(pointers.find(key))) batch.put(Bucket.KEY, key, copies.get(i));
             }
             database.accept(batch);

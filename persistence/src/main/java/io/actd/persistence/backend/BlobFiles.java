@@ -163,26 +163,37 @@ final class BlobFiles implements AutoCloseable {
             this.startEpoch = startEpoch;
         }
 
-        /** Returns the value for what the database has stored. Fails with a corruption error unless it is intact. */
-        byte[] resolve(byte[] stored) {
-            var pointer = BlobPointer.decode(stored);
-            return pointer == null ? stored : read(pointer);
-        }
-
-        /** Like {@link #resolve}, for a decoded pointer. */
+        /** Returns a value, or throws {@link DamagedRecordException} unless it is intact. */
         byte[] read(BlobPointer pointer) {
             var file = open.get(pointer.file());
-            if (file == null) throw SplitBackend.corruption(path(pointer.file()), "the file is missing");
+            if (file == null) throw damaged(pointer, "the file is missing", NO_BYTES);
             var value = new byte[pointer.length()];
             try {
                 if (!copyFromReadAhead(file, pointer, value) && readUpTo(file, pointer.offset(), value) < value.length)
-                    throw SplitBackend.corruption(path(pointer.file()), "the file is truncated");
+                    throw damaged(pointer, "the file is truncated", NO_BYTES);
             } catch (IOException e) {
-                throw failure(e);
+                if (closed) throw failure(e);
+                throw damaged(
+                        pointer,
+                        "the value at byte " + pointer.offset() + " cannot be read: " + e.getMessage(),
+                        NO_BYTES);
             }
             if (Checksum.of(value) == pointer.crc()) return value;
-            throw SplitBackend.corruption(
-                    path(pointer.file()), "the value at byte " + pointer.offset() + " has a wrong checksum");
+            throw damaged(pointer, "the value at byte " + pointer.offset() + " has a wrong checksum", value);
+        }
+
+        /** Like {@link #read}, but returns null for a damaged value. */
+        byte @Nullable [] readIfIntact(BlobPointer pointer) {
+            try {
+                return read(pointer);
+            } catch (DamagedRecordException e) {
+                return null;
+            }
+        }
+
+        private DamagedRecordException damaged(BlobPointer pointer, String detail, byte[] found) {
+            previous = null; // the fault may be in other bytes that were read ahead
+            return new DamagedRecordException(path(pointer.file()), detail, found, pointer.crc());
         }
 
         /** A scan of small values reads many of them with one system call. Returns false if this value has to be read by itself. */
@@ -225,7 +236,7 @@ final class BlobFiles implements AutoCloseable {
             try {
                 if (file != null) file.readAround(pointer.offset());
             } catch (IOException e) {
-                throw failure(e);
+                log.debug("failed to read around byte {} of {}", pointer.offset(), path(pointer.file()), e);
             }
         }
 

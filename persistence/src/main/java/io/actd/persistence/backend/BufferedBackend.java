@@ -37,17 +37,24 @@ public final class BufferedBackend implements AutoCloseable {
 
     private final Backend delegate;
     private final Failpoints failpoints;
+    private final StoreDamage damage;
     private volatile Buffers buffers = new Buffers(new WriteBuffer(), null);
 
     /** Wraps an open backend and takes ownership of it. */
     public BufferedBackend(Backend delegate, Failpoints failpoints) {
         this.delegate = delegate;
         this.failpoints = failpoints;
+        this.damage = delegate.damage();
     }
 
     /** Returns the backend behind the buffer, for its maintenance. Records must be read and written through this object instead. */
     public Backend stored() {
         return delegate;
+    }
+
+    /** Returns the damage that has been found in this store. */
+    public StoreDamage damage() {
+        return damage;
     }
 
     /** Buffers a put. Writer thread only. */
@@ -68,11 +75,21 @@ public final class BufferedBackend implements AutoCloseable {
 
     /** Returns the latest value of a key, buffered or stored, or null if there is none. */
     public byte @Nullable [] get(Bucket bucket, byte[] key) {
-        var current = buffers;
-        var value = current.pending.get(bucket, key);
-        if (value == null && current.flushing != null) value = current.flushing.buffer.get(bucket, key);
+        var value = buffered(bucket, key);
         if (value == null) return delegate.get(bucket, key);
         return value == WriteBuffer.DELETED ? null : value;
+    }
+
+    /** Like {@link Backend#getIfIntact}, including buffered records. */
+    public byte @Nullable [] getIfIntact(byte[] key) {
+        var value = buffered(Bucket.KEY, key);
+        return value != null ? value : delegate.getIfIntact(key);
+    }
+
+    private byte @Nullable [] buffered(Bucket bucket, byte[] key) {
+        var current = buffers;
+        var value = current.pending.get(bucket, key);
+        return value == null && current.flushing != null ? current.flushing.buffer.get(bucket, key) : value;
     }
 
     /**
@@ -205,20 +222,26 @@ public final class BufferedBackend implements AutoCloseable {
     }
 
     /**
-     * Flushes the buffer, then closes the backend. A flush that has failed is not retried, because the storage engine
+     * Flushes the buffer. Returns false if an earlier flush has failed. That one is not retried, because the storage engine
      * would append to a log whose end is unknown; the WAL has its records. Writer thread only.
      */
+    public boolean flushAll() {
+        var inFlight = buffers.flushing;
+        if (inFlight != null && !inFlight.runUnlessFailed()) return false;
+        var last = beginFlush();
+        if (last != null) last.run();
+        return true;
+    }
+
+    /** Runs {@link #flushAll}, then closes the backend. */
     @Override
     public void close() {
         try (delegate) {
-            var inFlight = buffers.flushing;
-            if (inFlight != null && !inFlight.runUnlessFailed()) return;
-            var last = beginFlush();
-            if (last != null) last.run();
+            flushAll();
         }
     }
 
-    /** Closes the backend without flushing, for a store that a snapshot has replaced. */
+    /** Closes the backend without flushing. */
     public void discard() {
         delegate.close();
     }
@@ -263,7 +286,12 @@ public final class BufferedBackend implements AutoCloseable {
             started = true;
             if (done) return;
             failpoints.hit("backend-before-flush");
-            delegate.write(buffer.hasLazyRecords() ? stageAllButLastBatch() : buffer.toBatch(), true);
+            try {
+                delegate.write(buffer.hasLazyRecords() ? stageAllButLastBatch() : buffer.toBatch(), true);
+            } catch (CorruptStoreException e) {
+                damage.markCorrupt(String.valueOf(e.getMessage()));
+                throw e;
+            }
             failpoints.hit("backend-after-flush");
             done = true;
             // The writer cannot begin another flush while this one is set, so no other thread replaces the buffers now.

@@ -34,7 +34,7 @@ public final class Checksum {
         int product = 0;
         for (int bits = one, term = other; bits != 0; bits <<= 1) {
             product ^= term & (bits >> 31);
-            term = (term >>> 1) ^ (POLYNOMIAL & -(term & 1));
+            term = timesX(term);
         }
         return product;
     }
@@ -44,6 +44,18 @@ public final class Checksum {
         var crc = new CRC32C();
         crc.update(bytes);
         return (int) crc.getValue();
+    }
+
+    /** Returns the position of the bit whose inversion gives an array this CRC-32C, or -1 if there is none. */
+    static long findFlippedBit(byte[] bytes, int crc) {
+        int syndrome = of(bytes) ^ crc;
+        long bit = (long) bytes.length * Byte.SIZE - 1;
+        for (int term = POLYNOMIAL; bit >= 0 && term != syndrome; bit--) term = timesX(term);
+        return bit;
+    }
+
+    private static int timesX(int term) {
+        return (term >>> 1) ^ (POLYNOMIAL & -(term & 1));
     }
 
     /** Appends these bytes. */

@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  * <p>LevelDB writes its log and tables through memory maps without reserving disk space, so a full disk kills the
  * process with a signal. Before each open and each write, this class checks that there is space for it and for the
  * compaction that it may trigger.
+ *
+ * <p>Reads and compactions verify the checksum of each block. A compaction that meets damage makes all later writes fail.
  */
 public final class LevelDbBackend implements Backend {
     private static final int WRITE_BUFFER_BYTES = 4 << 20;
@@ -71,6 +73,16 @@ public final class LevelDbBackend implements Backend {
     /** The engines' files that hold no records. They take hundreds of kilobytes even in an empty database. */
     private static final Pattern BOOKKEEPING = Pattern.compile("(MANIFEST|OPTIONS)-.*|LOG(\\.old.*)?|LIVE-LOGS");
 
+    /** How the engines describe a damaged file. LevelDB reports a table with a corrupt footer as an invalid argument. */
+    private static final Pattern DAMAGE =
+            Pattern.compile("Corruption|not an sstable|\\.sst: (No such file|Invalid argument)|While pread");
+
+    /** How much of its tables a database reads when it is opened. Reading more would make the start depend on the size of the store. */
+    private static final long PROBE_BYTES = 128 << 20;
+
+    /** The pause between two verifications of the indexes, as a multiple of the duration of one. */
+    private static final int VERIFY_PAUSE_FACTOR = 200;
+
     private record CachedSize(long bytes, long measuredNanos) {}
 
     private final StorageEngine engine;
@@ -88,6 +100,10 @@ public final class LevelDbBackend implements Backend {
     /** Whether records may have been deleted since all tables were last merged. */
     private volatile boolean hasDeletions = true;
 
+    private volatile long verifyDueNanos;
+    /** Shared with a sibling. */
+    private StoreDamage damage = new StoreDamage();
+
     private long tableBytes = UNSYNCED_TABLE_BYTES;
     /** Unsynced bytes that are only in LevelDB's log. Used only by the thread that writes without sync. */
     private long unsyncedBytes;
@@ -99,6 +115,7 @@ public final class LevelDbBackend implements Backend {
         this.clock = clock;
         this.disk = disk;
         this.closeTimeout = closeTimeout;
+        this.verifyDueNanos = clock.nanoTime();
     }
 
     /**
@@ -126,6 +143,7 @@ public final class LevelDbBackend implements Backend {
             Path directory, Clock clock, Disk disk, Duration closeTimeout, StorageEngine engine, Opener opener) {
         var options = new Options()
                 .createIfMissing(true)
+                .paranoidChecks(true)
                 .writeBufferSize(WRITE_BUFFER_BYTES)
                 .cacheSize(BLOCK_CACHE_BYTES)
                 .compressionType(CompressionType.NONE);
@@ -137,7 +155,10 @@ public final class LevelDbBackend implements Backend {
             finishOpening(db, engine, disk, directory);
             return new LevelDbBackend(engine, db, directory.toFile(), clock, disk, closeTimeout);
         } catch (IOException | DBException e) {
-            throw wrapFailure("cannot open " + engine + " in " + directory, e);
+            var reason = "cannot open " + engine + " in " + directory + ": " + e.getMessage();
+            if (DAMAGE.matcher(reason).find() || reason.contains("Input/output error"))
+                throw new CorruptStoreException(reason);
+            throw new UncheckedIOException(reason, new IOException(e));
         }
     }
 
@@ -148,16 +169,17 @@ public final class LevelDbBackend implements Backend {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create " + other + ": " + e.getMessage(), e);
         }
-        return open(other, clock, disk, Optional.of(engine));
+        var sibling = open(other, clock, disk, Optional.of(engine));
+        sibling.damage = damage;
+        return sibling;
     }
 
     private static void finishOpening(DB db, StorageEngine engine, Disk disk, Path directory) throws IOException {
         try {
-            if (engine == StorageEngine.LEVELDB)
-                LevelDbIndexVerifier.check(new SystemDisk(), directory, db.getProperty("leveldb.sstables"));
+            if (engine == StorageEngine.LEVELDB) LevelDbIndexVerifier.check(db, directory, PROBE_BYTES);
             LevelDbLogs.record(directory, LevelDbLogs.list(directory));
             disk.syncDirectory(directory);
-        } catch (IOException e) {
+        } catch (IOException | CorruptStoreException e) {
             db.close();
             throw e;
         }
@@ -204,22 +226,48 @@ public final class LevelDbBackend implements Backend {
     }
 
     private Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to, ReadOptions options) {
-        return acquire(() -> {
+        var cursor = acquire(() -> {
             var iterator = db.iterator(options);
-            iterator.seek(withPrefix(bucket, from));
+
             var end = to == null ? new byte[] {(byte) (bucket.number() + 1)} : withPrefix(bucket, to);
             return new PrefixCursor(iterator, bucket, end);
         });
+        try {
+            cursor.seek(from);
+            return cursor;
+        } catch (RuntimeException e) {
+            cursor.close();
+            throw e;
+        }
     }
 
     @Override
     public View view() {
+        guarded(this::verifyIndexesIfDue);
         return acquire(() -> new SnapshotView(db.getSnapshot()));
+    }
+
+    @Override
+    public StoreDamage damage() {
+        return damage;
+    }
+
+    /** Runs before whatever could make the loss of a table permanent: a compaction, a write that may start one, and a snapshot. */
+    private void verifyIndexesIfDue() throws IOException {
+        long startNanos = clock.nanoTime();
+        if (engine != StorageEngine.LEVELDB || startNanos - verifyDueNanos < 0) return;
+        try {
+            LevelDbIndexVerifier.check(db, directory.toPath(), 0);
+        } catch (CorruptStoreException e) {
+            throw damage.reportTableDamage(String.valueOf(e.getMessage()));
+        }
+        verifyDueNanos = startNanos + VERIFY_PAUSE_FACTOR * (clock.nanoTime() - startNanos);
     }
 
     @Override
     public void write(WriteBatch batch, boolean sync) {
         guarded(() -> {
+            verifyIndexesIfDue();
             try (var nativeBatch = db.createWriteBatch()) {
                 long bytes = 0;
                 boolean removes = false;
@@ -257,7 +305,9 @@ public final class LevelDbBackend implements Backend {
         db.write(nativeBatch, new WriteOptions().sync(false));
         var unsynced = logs();
         flushMemtable();
-        if (!Collections.disjoint(unsynced, logs())) throw new IOException("cannot create a table in " + directory);
+        if (Collections.disjoint(unsynced, logs())) return;
+        db.delete(BEFORE_ALL_KEYS, new WriteOptions().sync(true)); // fails with the reason, which may be damage
+        throw new IOException("cannot create a table in " + directory);
     }
 
     /**
@@ -322,6 +372,7 @@ public final class LevelDbBackend implements Backend {
     public void reclaim(Bucket bucket, byte[] from, byte[] to) {
         guarded(() -> {
             if (disk.usableBytes(directory.toPath()) > 2 * SPACE_FOR_COMPACTION_BYTES) {
+                verifyIndexesIfDue();
                 db.compactRange(withPrefix(bucket, from), withPrefix(bucket, to));
                 cachedSize.set(null);
                 if (engine == StorageEngine.LEVELDB && hasDeletions && sizeBytes() <= SMALL_BYTES) mergeAllTables();
@@ -405,15 +456,10 @@ public final class LevelDbBackend implements Backend {
     }
 
     private UncheckedIOException wrapFailure(RuntimeException e) {
-        return wrapFailure(engine + " in " + directory, e);
-    }
-
-    private static UncheckedIOException wrapFailure(String where, Exception e) {
-        var reason = where + ": " + e.getMessage();
-        var message = String.valueOf(e.getMessage());
-        // LevelDB reports a table with a corrupt footer as an invalid argument.
-        boolean corrupt = message.contains("Corruption") || message.contains("not an sstable");
-        return new UncheckedIOException(reason, corrupt ? LevelDbLogVerifier.corruption(reason) : new IOException(e));
+        var reason = engine + " in " + directory + ": " + e.getMessage();
+        return DAMAGE.matcher(reason).find()
+                ? damage.reportTableDamage(reason)
+                : new UncheckedIOException(reason, new IOException(e));
     }
 
     private static byte[] withPrefix(Bucket bucket, byte[] key) {
@@ -483,7 +529,11 @@ public final class LevelDbBackend implements Backend {
         public void seek(byte[] target) {
             checkOpen();
             if (key != null && Arrays.compareUnsigned(target, key) <= 0) return;
-            iterator.seek(withPrefix(bucket, target));
+            try {
+                iterator.seek(withPrefix(bucket, target));
+            } catch (RuntimeException e) {
+                throw wrapFailure(e);
+            }
         }
 
         @Override

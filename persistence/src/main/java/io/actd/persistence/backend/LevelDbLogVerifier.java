@@ -2,7 +2,6 @@ package io.actd.persistence.backend;
 
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Disk.DiskFile;
-import io.actd.raft.LogRollbackException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -11,8 +10,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies LevelDB's logs before LevelDB opens them. LevelDB skips an invalid record as if a crash had torn it, and
- * continues after it, so a batch in the middle would be lost silently.
+ * Verifies LevelDB's logs before LevelDB opens them. LevelDB cannot tell a torn record from a damaged one. Without
+ * {@code paranoid_checks} it skips both, and with that option it rejects both.
  *
  * <p>Each batch is synced before the next is written. A crash can therefore tear only the last batch, which the
  * member's WAL replays. If another batch starts after an invalid record, the log is corrupt. Format:
@@ -34,6 +33,7 @@ final class LevelDbLogVerifier {
     private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private final CRC32C crc = new CRC32C();
     private @Nullable Long firstInvalidOffset;
+    private long completeBytes;
 
     /** Receives the first bytes of each complete record, in little-endian order. */
     @FunctionalInterface
@@ -49,11 +49,14 @@ final class LevelDbLogVerifier {
     /**
      * Verifies a log, or a manifest, which has the same format. Passes on the records before a torn one.
      *
-     * @throws IOException if the file cannot be read or is corrupt; the message has the file and the offset
+     * @return the offset after the last complete record
+     * @throws CorruptStoreException if the file is corrupt; the message has the file and the offset
      */
-    static void read(Disk disk, Path path, RecordConsumer records) throws IOException {
+    static long read(Disk disk, Path path, RecordConsumer records) throws IOException {
         try (var file = disk.openReadOnly(path)) {
-            new LevelDbLogVerifier(path, records).check(file);
+            var verifier = new LevelDbLogVerifier(path, records);
+            verifier.check(file);
+            return verifier.completeBytes;
         }
     }
 
@@ -73,10 +76,6 @@ final class LevelDbLogVerifier {
         return 0;
     }
 
-    static IOException corruption(String reason) {
-        return new IOException(reason, new LogRollbackException(reason));
-    }
-
     private void check(DiskFile file) throws IOException {
         long size = file.size();
         for (long start = 0; start < size; start += BLOCK_BYTES) {
@@ -92,20 +91,22 @@ final class LevelDbLogVerifier {
             boolean valid = isValidRecord(at, length);
             if (firstInvalidOffset == null && !valid) firstInvalidOffset = start + at;
             if (firstInvalidOffset != null && valid && startsBatch(at)) {
-                throw corruption(path + " is corrupt at byte " + firstInvalidOffset
+                throw new CorruptStoreException(path + " is corrupt at byte " + firstInvalidOffset
                         + ": another batch starts after it at byte " + (start + at) + ", so it is not a torn write");
             }
-            if (firstInvalidOffset == null) onFragment(at);
+            if (firstInvalidOffset == null) onFragment(start, at);
             // After an invalid record, the next one may start at any byte.
             at += valid ? HEADER_BYTES + payloadBytes(at) : 1;
         }
     }
 
-    private void onFragment(int at) throws IOException {
+    private void onFragment(long blockStart, int at) throws IOException {
         if (startsBatch(at)) head.clear();
         head.put(block.array(), at + HEADER_BYTES, Math.min(head.remaining(), payloadBytes(at)));
         int type = block.get(at + 6);
-        if (type == FULL || type == LAST) records.accept(head.flip());
+        if (type != FULL && type != LAST) return;
+        completeBytes = blockStart + at + HEADER_BYTES + payloadBytes(at);
+        records.accept(head.flip());
     }
 
     private boolean isValidRecord(int at, int length) {

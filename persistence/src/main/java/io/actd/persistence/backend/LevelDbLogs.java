@@ -66,9 +66,10 @@ final class LevelDbLogs {
     }
 
     /**
-     * Deletes the logs that do not belong to a closed database, and verifies the others.
+     * Deletes the logs that do not belong to a closed database, verifies the others, and cuts off a torn batch.
      *
-     * @throws IOException if the database is corrupt, is open in another process, or cannot be read
+     * @throws CorruptStoreException if the database is corrupt
+     * @throws IOException if it is open in another process or cannot be read
      */
     static void prepareReplay(Path directory, StorageEngine engine) throws IOException {
         if (StorageEngine.of(directory.toFile()).isEmpty()) return;
@@ -83,7 +84,7 @@ final class LevelDbLogs {
     private void readManifest() throws IOException {
         var current = RecordCodec.text(DISK.readAll(directory.resolve("CURRENT")));
         if (!CURRENT.matcher(current).matches() || !DISK.exists(directory.resolve(current.strip())))
-            throw LevelDbLogVerifier.corruption(directory + " is corrupt: its manifest is missing");
+            throw new CorruptStoreException(directory, "its manifest is missing");
         LevelDbLogVerifier.read(DISK, directory.resolve(current.strip()), this::readEdit);
     }
 
@@ -129,13 +130,16 @@ final class LevelDbLogs {
         // LevelDB's manifest also counts records that are only in a log, but it always names a log that existed.
         boolean lacksFirst = engine == StorageEngine.LEVELDB && firstLog > 0 && !logs.contains(firstLog);
         for (long number : logs) {
-            LevelDbLogVerifier.read(DISK, path(number), batch -> {
+            long completeBytes = LevelDbLogVerifier.read(DISK, path(number), batch -> {
                 long sequence = batch.getLong();
                 if (lacksFirst || sequence > lastSequence + 1)
-                    throw LevelDbLogVerifier.corruption(
-                            directory + " is corrupt: the records before " + path(number) + " are missing");
+                    throw new CorruptStoreException(directory, "the records before " + path(number) + " are missing");
                 lastSequence = sequence + batch.getInt() - 1;
             });
+            if (engine != StorageEngine.LEVELDB) continue;
+            try (var file = DISK.open(path(number))) {
+                file.truncate(completeBytes);
+            }
         }
     }
 

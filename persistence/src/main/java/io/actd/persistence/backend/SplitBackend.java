@@ -135,12 +135,15 @@ public final class SplitBackend implements Backend {
      * @param bulkLoad true for a tool that fills a new store and does not share the disk
      */
     static Backend open(Path directory, Environment environment, Optional<StorageEngine> requested, boolean bulkLoad) {
+        // Without that file, the storage engine would create a new database and delete the remaining tables.
+        if (StorageEngine.of(directory.toFile()).isEmpty()
+                && StorageEngine.of(directory.resolve(REVISIONS).toFile()).isPresent())
+            throw new CorruptStoreException(directory, "its file CURRENT is missing");
         var main = LevelDbBackend.open(directory, environment.clock(), environment.disk(), requested);
         Function<Path, Backend> opener = path -> {
-            // The storage engine would create a new database there and delete the remaining tables.
             if (main.get(Bucket.KEY, Watermark.KEY) != null
                     && StorageEngine.of(path.toFile()).isEmpty()) {
-                throw corruption(path, "its file CURRENT is missing");
+                throw new CorruptStoreException(path, "its file CURRENT is missing");
             }
             return bulkLoad ? main.openSibling(path).forBulkLoad() : main.openSibling(path);
         };
@@ -177,13 +180,14 @@ public final class SplitBackend implements Backend {
             }
             revisions = opener.apply(directory.resolve(REVISIONS));
             var blobs = new BlobBackend(revisions, environment, directory, sizes);
+            var database = revisions;
             revisions = blobs;
             var store = new SplitBackend(directory, main, blobs, environment.failpoints(), sizes.checkpointBytes());
-            if (store.watermark.stored && store.get(Bucket.KEY, store.watermark.newest) == null) {
-                throw corruption(directory.resolve(REVISIONS), "its newest revisions are missing");
+            if (store.watermark.stored && database.get(Bucket.KEY, store.watermark.newest) == null) {
+                throw new CorruptStoreException(directory.resolve(REVISIONS), "its newest revisions are missing");
             }
             if (Arrays.compareUnsigned(blobs.get(Bucket.CLUSTER, COMPACTION), main.get(Bucket.META, COMPACTION)) > 0) {
-                throw corruption(
+                throw new CorruptStoreException(
                         directory, "its revisions are from after a compaction, and its other records from before");
             }
             return store;
@@ -192,11 +196,6 @@ public final class SplitBackend implements Backend {
             main.close();
             throw e;
         }
-    }
-
-    static UncheckedIOException corruption(Path database, String detail) {
-        var reason = database + " is corrupt: " + detail;
-        return new UncheckedIOException(reason, LevelDbLogVerifier.corruption(reason));
     }
 
     @Override
@@ -333,6 +332,21 @@ public final class SplitBackend implements Backend {
     @Override
     public long heapBytes() {
         return revisions.heapBytes();
+    }
+
+    @Override
+    public StoreDamage damage() {
+        return revisions.damage();
+    }
+
+    @Override
+    public byte @Nullable [] getIfIntact(byte[] key) {
+        return revisions.getIfIntact(key);
+    }
+
+    @Override
+    public int repair(WriteBatch copies) {
+        return revisions.repair(copies);
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.actd.persistence.environment;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -27,6 +29,11 @@ public interface Clock {
     /** Blocks the thread for about this long, so that background work leaves the CPU and the disk to requests. */
     default void pause(long nanos) {
         LockSupport.parkNanos(nanos);
+    }
+
+    /** Blocks the thread until the latch is open, or at most for this long. A clock whose time is virtual may return at once. */
+    default void await(CountDownLatch latch, Duration timeout) {
+        Uninterruptibles.awaitUninterruptibly(latch, timeout);
     }
 
     static Clock system() {

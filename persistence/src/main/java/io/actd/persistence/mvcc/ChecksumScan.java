@@ -4,10 +4,8 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.Checksum;
 import io.actd.persistence.backend.RecordBlock;
 import io.actd.persistence.backend.RecordCodec;
-import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the hash of the records up to a revision (spec FM-75) from the checksums that the backend keeps, without reading a value.
@@ -63,20 +61,11 @@ final class ChecksumScan {
                 for (int i = 0; i < KeyNode.MAX_FANOUT && !collected; i++) collected = !obsolete.collectNext();
                 continue;
             }
-            var block = nextBlock();
+            var block = store.backend.describe(position, end);
             if (block == null) finished = true;
             else if (!add(block, visitor, isFull)) break;
         }
         return !finished;
-    }
-
-    private @Nullable RecordBlock nextBlock() {
-        try {
-            return store.backend.describe(position, end);
-        } catch (UncheckedIOException e) {
-            store.reportIfDamaged(e);
-            throw e;
-        }
     }
 
     private boolean add(RecordBlock block, Visitor visitor, BooleanSupplier isFull) {

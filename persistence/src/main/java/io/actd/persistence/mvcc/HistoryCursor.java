@@ -1,13 +1,12 @@
 package io.actd.persistence.mvcc;
 
 import io.actd.persistence.backend.Bucket;
-import java.io.UncheckedIOException;
 
 /**
- * Scans the records between two points of the history, oldest first, in bounded steps. Watches and scrubs
+ * Scans the records between two points of the history, oldest first, in bounded steps. Watches
  * read the history this way. It holds no resources between steps. Not thread-safe.
  */
-public final class HistoryCursor {
+final class HistoryCursor {
     /** Other reads, or flushes, may wait for the thread of a step, so one over large values ends early. */
     private static final long MAX_STEP_BYTES = 16 << 20;
 
@@ -26,27 +25,13 @@ public final class HistoryCursor {
         this.end = to;
     }
 
-    /** Returns a cursor over the records that the store has now. */
-    public static HistoryCursor all(MvccStore store) {
-        return new HistoryCursor(store, ReadRevision.before(0), ReadRevision.before(store.revision() + 1));
-    }
-
-    /**
-     * Reads the next records, up to the one that reaches {@code maxBytes}, so that the backend verifies their checksums. Blocking I/O.
-     *
-     * @throws UncheckedIOException if one cannot be read, or is damaged, which the store also {@linkplain MvccStore#setDamageListener reports}
-     */
-    public void verify(int maxRecords, long maxBytes) {
-        step(maxRecords, maxBytes, (recordKey, record) -> true);
-    }
-
     /** Returns the point up to which all records are visited. */
     ReadRevision position() {
         return position;
     }
 
     /** Returns whether all records are visited. */
-    public boolean isFinished() {
+    boolean isFinished() {
         return !position.isBefore(end);
     }
 
@@ -64,9 +49,6 @@ public final class HistoryCursor {
                 }
                 leftBytes -= (long) key.length + record.length;
             }
-        } catch (UncheckedIOException e) {
-            store.reportIfDamaged(e);
-            throw e;
         }
         position = end;
     }

@@ -4,7 +4,8 @@ import com.google.common.collect.AbstractIterator;
 import io.actd.persistence.backend.Backend.CheckpointTarget;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.backend.Checksum;
+import io.actd.persistence.backend.CorruptStoreException;
+import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.mvcc.CheckpointFile.Segment;
 import io.actd.persistence.mvcc.CheckpointFile.Trailer;
@@ -25,7 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the key index in the background, so that a start reads only the records that were written since (ADR 23).
+ * Saves the key index in the background, so that a start reads only the records that were written since (ADR 23). It also lets
+ * a member start, and name the keys, if the records that it covers are damaged. Even a small store therefore has one.
  *
  * <p>A checkpoint is the index as of a flushed revision. Usually it appends the keys that have changed since the last one to the
  * {@link CheckpointFile}. Once those parts outweigh the first, it writes the whole index to a new file. Writes continue meanwhile.
@@ -40,8 +42,7 @@ public final class IndexCheckpoint {
     private static final String NEW_NAME = "index.tmp";
     /** A start holds one chunk of each segment while it merges them. */
     private static final int MAX_SEGMENTS = 256;
-    /** A store of less than this many checkpoint intervals loads quickly without a checkpoint. */
-    private static final int MIN_INTERVALS = 2;
+
     /** Replaying a record takes about as long as reading this many more bytes. */
     private static final int RECORD_COST_BYTES = 256;
 
@@ -54,6 +55,14 @@ public final class IndexCheckpoint {
 
     private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    // How long after a checkpoint the next one is due, however little was written. The time grows with the store,
+    // because
+    // the whole index is written again after MAX_SEGMENTS of them.
+    private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MAX_AGE_NANOS_PER_RECORD = TimeUnit.MICROSECONDS.toNanos(100);
+
+    private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final MvccStore store;
     private final Disk disk;
@@ -86,8 +95,9 @@ public final class IndexCheckpoint {
     }
 
     private static int checksumOf(BufferedBackend backend, byte[] recordKey) {
-        var record = backend.get(Bucket.KEY, recordKey);
-        return record == null ? 0 : Checksum.of(record);
+        try (var record = backend.stored().scan(Bucket.KEY, recordKey, RecordCodec.successor(recordKey))) {
+            return record.next() ? (int) record.digest() : 0;
+        }
     }
 
     private static long cost(RecordCount count) {
@@ -112,11 +122,10 @@ public final class IndexCheckpoint {
         // The loader does not know all records that an interrupted compaction has left, so a checkpoint would not count
         // them.
         if (segments.isEmpty() && store.finishedCompaction < store.loadedCompaction) return -1;
-        boolean due = segments.isEmpty()
-                ? cost(new RecordCount(store.recordCount(), store.sizeInUseBytes()))
-                        >= MIN_INTERVALS * target.intervalBytes()
-                : writtenCost() - savedCost >= target.intervalBytes();
-        return due ? Math.max(0, earliestNanos - store.environment.clock().nanoTime()) : -1;
+        long dueNanos = earliestNanos;
+        if (writtenCost() - savedCost < target.intervalBytes())
+            dueNanos += MAX_AGE_NANOS + MAX_AGE_NANOS_PER_RECORD * store.recordCount();
+        return Math.max(0, dueNanos - store.environment.clock().nanoTime());
     }
 
     private long flushedRevision(CheckpointTarget target) {
@@ -127,6 +136,15 @@ public final class IndexCheckpoint {
     /** Writes a checkpoint for a few milliseconds, if one is due. */
     public void step() {
         if (delayNanos() == 0) work(-1);
+    }
+
+    /** Covers all flushed records, unless that takes more than a second. */
+    public void saveBeforeClose() {
+        var clock = store.environment.clock();
+        for (long start = clock.nanoTime(); delayNanos() >= 0 && clock.nanoTime() - start < CLOSE_TIMEOUT_NANOS; ) {
+            work(-1);
+            if (saving == null) return;
+        }
     }
 
     /**
@@ -150,8 +168,10 @@ public final class IndexCheckpoint {
         try {
             if (save.step(target)) saving = save;
             else earliestNanos = clock.nanoTime() + MIN_PAUSE_NANOS;
+        } catch (CorruptStoreException e) {
+            earliestNanos =
+                    clock.nanoTime() + MIN_PAUSE_NANOS; // the file is kept, because a damaged store needs it most
         } catch (IOException | UncheckedIOException e) {
-            if (e instanceof UncheckedIOException readFailure) store.reportIfDamaged(readFailure);
             LOG.warn("failed to save a checkpoint of the key index in {}: {}", target.directory(), e.toString());
             segments = List.of();
             earliestNanos = clock.nanoTime() + RETRY_NANOS;

@@ -7,20 +7,17 @@ import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.Varints;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.mvcc.KeyValue;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches records by revision: from the cache, then from the write buffer, then from the backend. Thread-safe. */
-record KeyValueReader(
-        BufferedBackend backend, RecordCache cache, Clock clock, Consumer<UncheckedIOException> onFailure) {
+record KeyValueReader(BufferedBackend backend, RecordCache cache, Clock clock) {
     /** A record that is not cached, with its position in the selection. */
     private record Miss(long main, int sub, int bytes, int position) {}
 
@@ -79,20 +76,14 @@ record KeyValueReader(
             if (selection.fillsCache) cache.put(selection.main(position), selection.sub(position), record);
             target.accept(record, position);
         };
-        try {
-            if (misses.size() <= MAX_POINT_LOOKUPS) return fetchEach(misses, false, sink);
-            misses.sort(STORAGE_ORDER);
-            // The backend finds a large record through its pointer in memory. A small one is in the database.
-            var large = misses.stream()
-                    .collect(
-                            Collectors.partitioningBy(miss -> miss.bytes >= BlobBackend.Sizes.DEFAULT.minValueBytes()));
-            var small = large.getOrDefault(false, List.of());
-            return fetchEach(large.getOrDefault(true, List.of()), selection.readsAround, sink)
-                    && (small.isEmpty() || fetchByScan(small, sink));
-        } catch (UncheckedIOException e) {
-            onFailure.accept(e);
-            throw e;
-        }
+        if (misses.size() <= MAX_POINT_LOOKUPS) return fetchEach(misses, false, sink);
+        misses.sort(STORAGE_ORDER);
+        // The backend finds a large record through its pointer in memory. A small one is in the database.
+        var large = misses.stream()
+                .collect(Collectors.partitioningBy(miss -> miss.bytes >= BlobBackend.Sizes.DEFAULT.minValueBytes()));
+        var small = large.getOrDefault(false, List.of());
+        return fetchEach(large.getOrDefault(true, List.of()), selection.readsAround, sink)
+                && (small.isEmpty() || fetchByScan(small, sink));
     }
 
     /** Key order is random order in the files, so without {@code readsAround} a list may wait for the disk once for each record. */

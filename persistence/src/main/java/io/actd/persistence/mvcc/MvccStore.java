@@ -1,24 +1,24 @@
 package io.actd.persistence.mvcc;
 
-import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.StoreDamage;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.mvcc.KeyValue;
-import io.actd.raft.LogRollbackException;
-import java.io.UncheckedIOException;
+import java.util.Collection;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -102,7 +102,7 @@ public final class MvccStore {
     private volatile long toleratedBytes;
 
     private final boolean loadedFromCheckpoint;
-    private volatile Consumer<String> damageListener = reason -> {};
+
     // Monotonic.
     private volatile long revision;
     // Monotonic; advanced before anything is deleted.
@@ -126,7 +126,7 @@ public final class MvccStore {
         this.index = loaded.index();
         this.listeners = loaded.listeners;
         this.cache = new RecordCache(environment.memory().of(CACHE).limitBytes());
-        this.records = new KeyValueReader(backend, cache, environment.clock(), this::reportIfDamaged);
+        this.records = new KeyValueReader(backend, cache, environment.clock());
         this.compactions = new CompactionQueue(backend);
         this.openReads = new OpenReads(environment.clock());
         addedRecords.set(loaded.all.records());
@@ -421,26 +421,31 @@ public final class MvccStore {
         return loadedFromCheckpoint;
     }
 
-    /** See {@link Backend#loadPointers}. Blocking I/O. */
-    public boolean loadPointers() {
-        return backend.stored().loadPointers();
+    /** Returns the damage that has been found in this store. */
+    public StoreDamage damage() {
+        return backend.damage();
     }
 
-    /** Sets the only listener that is told why a read has found the store damaged. It runs on the reader's thread, and must not block. */
-    public void setDamageListener(Consumer<String> listener) {
-        damageListener = listener;
+    /** Returns the backend, for scrubs and repairs. */
+    public BufferedBackend backend() {
+        return backend;
     }
 
-    /** Returns whether a failure is a wrong checksum or a missing file. A full disk is no reason to distrust the store. */
-    public static boolean isDamage(UncheckedIOException failure) {
-        return Throwables.getRootCause(failure) instanceof LogRollbackException;
-    }
-
-    /** Tells the listener if a failure {@linkplain #isDamage is damage}, and returns whether it is. */
-    public boolean reportIfDamaged(UncheckedIOException failure) {
-        if (!isDamage(failure)) return false;
-        damageListener.accept(String.valueOf(Throwables.getRootCause(failure).getMessage()));
-        return true;
+    /** Returns the keys that these records of bucket {@code key} belong to, in ascending order. It may visit the whole index, but reads no record. */
+    public List<ByteString> keysOf(Collection<byte[]> recordKeys) {
+        var wanted = recordKeys.stream()
+                .map(key -> new ReadRevision(RevisionKeys.main(key), RevisionKeys.sub(key)))
+                .collect(Collectors.toSet());
+        var revisions = recordKeys.stream().mapToLong(RevisionKeys::main).summaryStatistics();
+        var found = new LinkedHashSet<ByteString>();
+        for (var keys = index.all().ascending(node -> node.lastChange >= revisions.getMin()); keys.next(); ) {
+            var history = keys.history();
+            for (int at = history.find(revisions.getMax()); at >= 0 && history.main(at) >= revisions.getMin(); at--) {
+                if (wanted.contains(new ReadRevision(history.main(at), history.sub(at))))
+                    found.add(ByteString.copyFrom(keys.key()));
+            }
+        }
+        return List.copyOf(found);
     }
 
     /** Begins a write at {@code revision() + 1}. Writer thread only; at most one write may be open. */

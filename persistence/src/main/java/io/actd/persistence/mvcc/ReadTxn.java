@@ -68,7 +68,8 @@ public final class ReadTxn implements AutoCloseable {
         if (pinned) store.openReads.touch(this);
         else if (isCompacted()) throw new ReadCompactedException(oldestRevision);
         if (result != null) return result;
-        throw new IllegalStateException("the index refers to a missing record, read at revision " + oldestRevision);
+        throw store.damage()
+                .reportTableDamage("the index refers to a missing record, read at revision " + oldestRevision);
     }
 
     private boolean isCompacted() {

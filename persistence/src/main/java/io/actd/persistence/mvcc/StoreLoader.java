@@ -2,8 +2,10 @@ package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.persistence.mvcc.CheckpointFile.Segment;
@@ -60,9 +62,21 @@ final class StoreLoader {
         var from = segments.isEmpty() ? new byte[0] : RevisionKeys.start(lastMain + 1);
         try (var records = backend.scan(Bucket.KEY, from, null)) {
             while (records.next()) {
-                add(records.key(), records.value());
-                progress.add(records.value().length);
+                var record = readForIndex(records);
+                add(records.key(), record);
+                progress.add(record.length);
             }
+        }
+    }
+
+    /** The index needs only the fields around the value. If those are known, the member can start, and repairs the record afterwards. */
+    private static byte[] readForIndex(Backend.Cursor records) {
+        try {
+            return records.value();
+        } catch (DamagedRecordException e) {
+            var record = e.withBitFlippedBack();
+            if (record == null || !RevisionRecords.isValid(records.key(), record)) throw e;
+            return record;
         }
     }
 
@@ -105,7 +119,7 @@ final class StoreLoader {
                 backend.scan(Bucket.KEY, RevisionKeys.start(Math.max(0, finished)), RevisionKeys.start(finished + 1))) {
             while (records.next()) {
                 if (RevisionKeys.isTombstone(records.key()))
-                    count(finished, (long) records.key().length + records.value().length);
+                    count(finished, records.key().length + (records.digest() >>> Integer.SIZE));
             }
         }
         var trailer = segments.getLast().trailer();

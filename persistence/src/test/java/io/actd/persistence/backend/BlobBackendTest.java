@@ -3,21 +3,19 @@ package io.actd.persistence.backend;
 import static org.junit.jupiter.api.Assertions.*;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.persistence.testkit.SimulatedDisk;
-import io.actd.raft.LogRollbackException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -25,6 +23,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 final class BlobBackendTest {
@@ -201,14 +200,66 @@ final class BlobBackendTest {
         append(100);
         var file = BLOBS.resolve(disk.list(BLOBS).getFirst());
         disk.flipBit(file, 100, 3);
-        assertInstanceOf(
-                LogRollbackException.class,
-                Throwables.getRootCause(assertThrows(UncheckedIOException.class, this::assertIntact)));
+        assertThrows(DamagedRecordException.class, this::assertIntact);
         disk.delete(file);
         backend = open();
         assertTrue(assertThrows(UncheckedIOException.class, this::assertIntact)
                 .getMessage()
                 .endsWith("is corrupt: the file is missing"));
+    }
+
+    private WriteBatch copies(UnaryOperator<ByteString> change) {
+        var copies = new WriteBatch();
+        for (var record : backend.damage().records())
+            copies.put(
+                    Bucket.KEY,
+                    record.key,
+                    change.apply(model.get(RecordCodec.uint64(record.key))).toByteArray());
+        return copies;
+    }
+
+    @Test
+    void unreadableFile_readsContinueAfterTheRepair() throws IOException {
+        append(100);
+        var file = BLOBS.resolve(disk.list(BLOBS).getFirst());
+        disk.onEveryOperation((operation, path) -> {
+            if (operation == SimulatedDisk.Operation.READ && path.equals(file))
+                throw new IOException("Input/output error");
+        });
+        var batches = new ArrayList<Integer>();
+        backend.damage().setListener(() -> batches.add(backend.repair(copies(value -> value))));
+        assertIntact();
+        assertEquals(1, batches.size());
+        disk.crash(random);
+        database.crash();
+        backend = open();
+        assertIntact();
+    }
+
+    @Test
+    void copyWithAnotherChecksum_isRejected() throws IOException {
+        append(100);
+        disk.flipBit(BLOBS.resolve(disk.list(BLOBS).getFirst()), 10, 3);
+        var failure = assertThrows(DamagedRecordException.class, this::assertIntact);
+        assertArrayEquals(copies(value -> value).mutations().getFirst().value(), failure.withBitFlippedBack());
+        assertEquals(0, backend.repair(copies(value -> ByteString.copyFrom(new byte[value.size()]))));
+        assertEquals(1, backend.repair(copies(value -> value)));
+        assertIntact();
+    }
+
+    @Test
+    void damagedValue_doesNotStopACollectionAndIsForgottenWithItsRecord() throws IOException {
+        append(500);
+        delete(50);
+        var file = BLOBS.resolve(disk.list(BLOBS).getFirst());
+        try (var open = disk.open(file)) {
+            open.writeZeros(0, open.size());
+        }
+        long before = disk.usedBytes();
+        assertTrue(backend.collectBlobs(true, () -> {}).sizeBytes() < before * 3 / 4);
+        assertTrue(backend.damage().recordCount() > 0);
+        delete(100);
+        assertEquals(0, backend.damage().recordCount());
     }
 
     @Test

@@ -8,12 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.google.common.base.Throwables;
+import com.google.common.primitives.Bytes;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.testkit.SimulatedDisk;
-import io.actd.raft.LogRollbackException;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -107,10 +106,7 @@ final class LevelDbBackendTest {
                     assertEquals("k" + i + value, text(records.key()) + text(records.value()), "byte " + at);
                     assertArrayEquals(bytes(value), backend.get(Bucket.KEY, bytes("k" + i)), "byte " + at);
                 }
-            } catch (UncheckedIOException e) {
-                assertTrue(
-                        Throwables.getCausalChain(e).stream().anyMatch(LogRollbackException.class::isInstance),
-                        e::toString);
+            } catch (CorruptStoreException e) {
                 failures++;
             }
         }
@@ -159,8 +155,54 @@ final class LevelDbBackendTest {
             put(backend, Bucket.KEY, "b", "2");
         }
         copyFiles("copy", "db", "");
-        var failure = assertThrows(UncheckedIOException.class, this::open);
-        assertTrue(Throwables.getRootCause(failure) instanceof LogRollbackException, failure::toString);
+        assertThrows(CorruptStoreException.class, this::open);
+    }
+
+    @Test
+    void tableDamagedBeforeACompaction_isNeverServed() throws IOException {
+        try (var backend = open()) {
+            put(backend, Bucket.KEY, "account", "balance=1000");
+        }
+        open().close();
+        var table = onlyFile(".sst");
+        var content = Files.readAllBytes(table);
+        content[Bytes.indexOf(content, bytes("1000"))] ^= 8;
+        Files.write(table, content);
+        try (var backend = open()) {
+            put(backend, Bucket.KEY, "a", "1");
+            put(backend, Bucket.KEY, "b", "1");
+            reclaim(backend);
+        } catch (CorruptStoreException e) {
+            // Whether the compaction reports the damage depends on the engine.
+        }
+        assertThrows(CorruptStoreException.class, () -> {
+            try (var backend = open()) {
+                backend.get(Bucket.KEY, bytes("account"));
+            }
+        });
+    }
+
+    @Test
+    void lastBatchIsTorn_earlierOnesAreKept() throws IOException {
+        try (var backend = open()) {
+            put(backend, Bucket.KEY, "a", "1");
+            put(backend, Bucket.KEY, "b", "2".repeat(100));
+        }
+        var log = onlyFile(".log");
+        var content = Files.readAllBytes(log);
+        Files.write(log, Arrays.copyOf(content, content.length - 10));
+        try (var backend = open()) {
+            assertArrayEquals(bytes("1"), backend.get(Bucket.KEY, bytes("a")));
+            assertNull(backend.get(Bucket.KEY, bytes("b")));
+        }
+    }
+
+    private Path onlyFile(String suffix) {
+        return directory
+                .resolve("db")
+                .toFile()
+                .listFiles((parent, name) -> name.endsWith(suffix))[0]
+                .toPath();
     }
 
     /** Makes the next write begin a new log. */

@@ -1,19 +1,19 @@
 package io.actd.persistence.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.BlobBackend;
+import io.actd.persistence.backend.DamagedRecordException;
+import io.actd.persistence.backend.Scrub;
 import io.actd.persistence.mvcc.RecoverableStore.Command;
 import io.actd.persistence.mvcc.StoreModel.Op;
 import io.actd.persistence.testkit.SimulatedDisk.Operation;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -75,13 +75,13 @@ final class IndexCheckpointTest {
 
     @ParameterizedTest
     @ValueSource(ints = {300, 20_000})
-    void startCompactionAndHash_readNoValuesButTheNewest(int valueBytes) {
+    void startCompactionAndHash_readNoValues(int valueBytes) {
         fill(valueBytes);
-        assertEquals(2, blobReads(member::crash));
+        assertEquals(0, blobReads(member::crash));
         assertEquals(0, blobReads(() -> member.hash(0)));
 
         put(member, 0, 100, valueBytes);
-        assertEquals(1, blobReads(this::compact));
+        assertEquals(0, blobReads(this::compact));
         assertEquals(KEYS, member.store.recordCount());
         assertRestarts(true);
     }
@@ -208,20 +208,62 @@ final class IndexCheckpointTest {
         }
     }
 
+    private Path firstBlobFile() throws IOException {
+        return StoreFiles.BLOBS.resolve(files.disk.list(StoreFiles.BLOBS).getFirst());
+    }
+
+    private Scrub newScrub() {
+        var stored = member.store.backend().stored();
+        return new Scrub(stored, stored.checkpointTarget(), files.disk);
+    }
+
+    private List<ByteString> damagedKeys() {
+        return member.store.keysOf(member.store.damage().records().stream()
+                .map(record -> record.key)
+                .toList());
+    }
+
     @Test
     void damagedValue_isNeverReturnedAndIsFoundByAScrub() throws IOException {
         fill(300);
-        files.disk.flipBit(
-                StoreFiles.BLOBS.resolve(files.disk.list(StoreFiles.BLOBS).getFirst()), 50, 1);
+        files.disk.flipBit(firstBlobFile(), 50, 1);
         member.crash();
-        var reports = new ArrayList<String>();
-        member.store.setDamageListener(reports::add);
+        assertEquals(List.of(), damagedKeys());
+        for (var scrub = newScrub(); scrub.step(); ) {}
+        assertEquals(List.of(key(0).key()), damagedKeys());
+        assertThrows(DamagedRecordException.class, () -> member.store.get(key(0).key()));
+    }
 
-        assertThrows(UncheckedIOException.class, () -> member.store.get(key(0).key()));
-        var scrub = HistoryCursor.all(member.store);
-        assertThrows(UncheckedIOException.class, () -> scrub.verify(10, 1000));
-        assertFalse(scrub.isFinished());
-        assertEquals(2, reports.size());
-        assertTrue(reports.getLast().endsWith("has a wrong checksum"), reports.getLast());
+    @Test
+    void restartDuringAScrub_continuesNearItsPosition() {
+        put(member, 0, 40, 1 << 19);
+        var interrupted = newScrub();
+        for (int i = 0; i < 17; i++) assertTrue(interrupted.step());
+        Runnable pass = () -> {
+            for (var scrub = newScrub(); scrub.step(); ) {}
+        };
+        long resumed = blobReads(pass);
+        assertEquals(5 * resumed, blobReads(pass));
+    }
+
+    @Test
+    void bitFlippedInAKeyThatNoCheckpointHas_costsOnlyThatRecord() throws IOException {
+        put(member, 0, 3, 300);
+        files.disk.flipBit(firstBlobFile(), 2, 1);
+        member.crash();
+        assertEquals(List.of(key(0).key()), damagedKeys());
+        assertThrows(DamagedRecordException.class, () -> member.store.get(key(0).key()));
+        assertEquals(300, member.store.get(key(1).key()).getValue().size());
+    }
+
+    @Test
+    void smallStoreLosesItsBlobFile_loadsAndNamesTheKeys() throws IOException {
+        put(member, 0, 2, 300);
+        files.saveCheckpoint(member.store);
+        files.disk.delete(firstBlobFile());
+        files.disk.syncDirectory(StoreFiles.BLOBS);
+        member.crash();
+        newScrub().step();
+        assertEquals(List.of(key(0).key(), key(1).key()), damagedKeys());
     }
 }

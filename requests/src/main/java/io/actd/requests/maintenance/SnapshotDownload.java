@@ -17,7 +17,6 @@ import io.actd.requests.ResponseBody;
 import io.actd.requests.StreamOperation;
 import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.snapshot.BoltSnapshot;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -68,21 +67,16 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
 
     private static PullSource.Cursor<List<ResponseBody>> cursor(MemberApi member, Clock clock) {
         var version = Objects.requireNonNullElse(member.state().members().storageVersion(), "");
-        var store = member.state().store();
+
         var snapshot = BoltSnapshot.of(member.state());
         var progress = new ProgressReporter(
                 clock, "sending a snapshot to a client", Unit.BYTES, snapshot.sizeBytes(), log::info);
         // Closing waits for a task that is still reading.
         return new PullSource.Cursor<>(
                 () -> {
-                    try {
-                        var chunks = next(snapshot, version, progress);
-                        if (chunks == null) member.listener().onEvent(new MemberEvent.SnapshotDownloaded());
-                        return chunks;
-                    } catch (UncheckedIOException e) {
-                        store.reportIfDamaged(e);
-                        throw e;
-                    }
+                    var chunks = next(snapshot, version, progress);
+                    if (chunks == null) member.listener().onEvent(new MemberEvent.SnapshotDownloaded());
+                    return chunks;
                 },
                 () -> member.blockingExecutor().execute(snapshot::close));
     }

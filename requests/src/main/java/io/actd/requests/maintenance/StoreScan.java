@@ -2,7 +2,7 @@ package io.actd.requests.maintenance;
 
 import com.google.protobuf.Message;
 import io.actd.actors.api.ResponseCallback;
-import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
@@ -88,7 +88,7 @@ public interface StoreScan extends Procedure, RootOperation {
                         .timeDefragmentation(
                                 () -> store.defragment(true, call.state().clock()::pause));
             } catch (UncheckedIOException e) {
-                if (MvccStore.isDamage(e)) throw e;
+                if (e instanceof CorruptStoreException) throw e;
                 log.warn("failed to defragment", e);
                 // The caller is an operator, who needs to know if the disk is full.
                 var cause = Objects.requireNonNull(e.getCause());

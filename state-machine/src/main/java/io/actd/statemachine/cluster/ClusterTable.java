@@ -172,6 +172,11 @@ public final class ClusterTable {
         return membership;
     }
 
+    /** Sets the result of {@link #membership} in an empty table, for a member that has lost its store and knows only IDs from its WAL. */
+    public void assume(Membership ofWal) {
+        membership = ofWal;
+    }
+
     /** Adds a member, or replaces the one with the same id. */
     void put(Member member) {
         put(member, registrationOf(member.getID()));

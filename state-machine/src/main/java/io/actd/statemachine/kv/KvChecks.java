@@ -37,7 +37,8 @@ final class KvChecks {
             var put = op.getRequestPut();
             // The lease is checked before the key (spec P-2, P-5 to P-7).
             EtcdError.LEASE_NOT_FOUND.throwIf(put.getLease() != 0 && !leases.exists(put.getLease()));
-            EtcdError.KEY_NOT_FOUND.throwIf(needsPrevious(put) && before.modRevision(put.getKey()) == 0);
+            // The record is read now, while the command can still wait for its repair.
+            EtcdError.KEY_NOT_FOUND.throwIf(needsPrevious(put) && before.get(put.getKey()) == null);
             hasPuts = true;
             hasIgnoreFlags |= needsPrevious(put);
         }

@@ -83,6 +83,11 @@ public record Put(PutRequest request, PutOptions options) implements Command {
         });
     }
 
+    @Override
+    public boolean readsRecords(State state) {
+        return KvChecks.needsPrevious(request);
+    }
+
     private PutRequest withFinalKey(State state) {
         return options.getSequential()
                 ? SequentialKeys.name(request, state.store().revision() + 1)

@@ -131,6 +131,12 @@ public record Txn(TxnRequest request, PutOptions options) implements Command {
         });
     }
 
+    @Override
+    public boolean readsRecords(State state) {
+        return sum(request, put -> KvChecks.needsPrevious(put) ? 1 : 0) > 0
+                || new TxnWork(request, state).comparesRecords();
+    }
+
     private TxnRequest withFinalKeys(long revision) {
         return options.getSequential() ? SequentialKeys.name(request, revision) : request;
     }

@@ -45,6 +45,12 @@ final class TxnWork {
         return left > 0 && DeferredResponse.isSmall(state.store(), compared);
     }
 
+    boolean comparesRecords() {
+        return compared.stream()
+                .anyMatch(read -> !read.range().isSingle()
+                        || state.store().liveBytes(read.request().getKey()) > 0);
+    }
+
     /** Rejects a txn whose ranges, without the largest, amount to more than two passes over the store. Only repeated ranges do. */
     void requireBounded() {
         if (compared.size() + deletes.size() <= 1) return;

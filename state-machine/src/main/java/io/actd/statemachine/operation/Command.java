@@ -47,6 +47,11 @@ public interface Command extends Operation {
      */
     Effect evaluate(State state, Permissions caller);
 
+    /** Returns whether {@link #evaluate} may read stored key-values. An effect must read only those that the evaluation has read. Does not block. */
+    default boolean readsRecords(State state) {
+        return false;
+    }
+
     /** Rejects a command that would hold up the applier for too long. Runs on a pool before the proposal, if its work is more than a lookup. */
     default void requireBoundedWork(State state) {}
 

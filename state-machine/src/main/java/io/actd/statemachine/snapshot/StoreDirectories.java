@@ -2,6 +2,7 @@ package io.actd.statemachine.snapshot;
 
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.wal.WalRecovery;
 import io.actd.raft.LogRollbackException;
@@ -75,8 +76,7 @@ public final class StoreDirectories {
                 store = open(name);
                 if (matchesWal(store, wal)) {
                     boolean keepsNewest = unreadable == null && !name.equals(names.getLast());
-                    if (keepsNewest)
-                        pendingIndex = Long.parseUnsignedLong(names.getLast().substring("db-".length()), 16);
+                    if (keepsNewest) pendingIndex = indexOf(names.getLast());
                     for (var other : names) {
                         if (!other.equals(name) && !other.equals(nameOf(pendingIndex))) delete(other);
                     }
@@ -112,13 +112,42 @@ public final class StoreDirectories {
         }
     }
 
-    /** Throws {@link LogRollbackException} unless the WAL can continue from the last entry applied to the store. */
+    /** Replaces all stores, which must be closed, with an empty one. The WAL must have every entry. */
+    public OpenStore recreateInitial() {
+        for (var name : names()) delete(name);
+        pendingIndex = 0;
+        return openOrCreateInitial();
+    }
+
+    /**
+     * For a member that starts without a store: returns the name of the oldest, which stays on the disk until it is replaced. The newest
+     * of the others becomes the pending store.
+     */
+    public String keepUnusable() {
+        var names = names();
+        pendingIndex = names.size() == 1 ? 0 : indexOf(names.getLast());
+        return names.getFirst();
+    }
+
+    private static long indexOf(String name) {
+        return Long.parseUnsignedLong(name.substring("db-".length()), 16);
+    }
+
+    /**
+     * Checks that the WAL can continue from the last entry applied to the store.
+     *
+     * @throws CorruptStoreException if the store has lost entries
+     * @throws LogRollbackException if the WAL has
+     */
     public static void requireMatch(OpenStore store, WalRecovery wal) {
         if (matchesWal(store, wal)) return;
         var applied = ConsistentIndex.read(store.backend());
-        throw new LogRollbackException("the store " + store.name() + " ends at entry " + applied.index() + " of term "
+        var reason = "the store " + store.name() + " ends at entry " + applied.index() + " of term "
                 + applied.term() + ", which is not in the log from entry "
-                + wal.snapshot().index() + " to " + wal.lastIndex());
+                + wal.snapshot().index() + " to " + wal.lastIndex();
+        throw applied.index() < Math.max(1, wal.snapshot().index())
+                ? new CorruptStoreException(reason)
+                : new LogRollbackException(reason);
     }
 
     /** Returns whether the WAL can continue from the last entry applied to the store. */

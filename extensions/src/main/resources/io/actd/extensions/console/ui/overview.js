@@ -13,6 +13,7 @@ const EVENT_FILTERS = {
   Alarms: ['ALARM'],
   Compactions: ['COMPACTION'],
   Snapshots: ['SNAPSHOT'],
+  Repairs: ['REPAIR'],
 };
 
 export const sortedMembers = ({ members }) => members.toSorted((a, b) => (a.member.name ?? '').localeCompare(b.member.name ?? '', 'en', { numeric: true }));

@@ -3,6 +3,7 @@ package io.actd.simulation.check;
 import com.google.protobuf.Message;
 import io.actd.extensions.managed.ManagedTable;
 import io.actd.extensions.quota.QuotaTable;
+import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.mvcc.HistoryReader.Span;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.simulation.cluster.Host;
@@ -87,7 +88,7 @@ public final class AppliedStateChecker {
             checkChanges(host.name(), store, from);
         } catch (UncheckedIOException e) {
             // The next step reads them again, or the member replaces its store.
-            if (host.mayHaveFailedOnDisk(e.toString()) || MvccStore.isDamage(e)) return;
+            if (host.mayHaveFailedOnDisk(e.toString()) || e instanceof CorruptStoreException) return;
             throw e;
         }
         last.put(host, new Progress(state, state.appliedIndex(), store.revision()));

@@ -10,7 +10,7 @@ import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.UsageException;
-import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.persistence.testkit.SimulatedDisk.Operation;
 import io.actd.protocol.api.Member;
@@ -21,7 +21,6 @@ import io.actd.raft.LogRollbackException;
 import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -506,7 +505,7 @@ public final class Host {
     private static boolean isDamage(@Nullable Throwable failure) {
         return failure != null
                 && Throwables.getCausalChain(failure).stream()
-                        .anyMatch(cause -> cause instanceof UncheckedIOException io && MvccStore.isDamage(io));
+                        .anyMatch(cause -> cause instanceof CorruptStoreException);
     }
 
     private static boolean isLogRollback(@Nullable Throwable failure) {

@@ -3,6 +3,7 @@ package io.actd.simulation.cluster;
 import io.actd.persistence.environment.Clock;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 
 /** The clock of one host. It can drift, and its wall-clock time can jump. */
 public final class HostClock {
@@ -53,6 +54,9 @@ public final class HostClock {
 
             @Override
             public void pause(long nanos) {}
+
+            @Override
+            public void await(CountDownLatch latch, Duration timeout) {}
         };
     }
 }

@@ -23,6 +23,10 @@ final class MessageText {
                     case PeerMessage.QueryResponse response ->
                         mix(111, response.body() instanceof MemberStatus status ? status.getAppliedIndex() : 0, 0);
                     case PeerMessage.CorruptionCheck check -> mix(108, check.hashCode(), 0);
+                    case PeerMessage.RecordRequest request ->
+                        mix(120, request.body().getKeysCount(), 0);
+                    case PeerMessage.RecordResponse response ->
+                        mix(121, response.body().getCopiesCount(), 0);
                     case PeerMessage.RepeatedProposal repeated -> mix(109, digest(repeated.proposal()), 0);
                     case PeerMessage.ProposalsRejected rejected ->
                         mix(107, rejected.term(), rejected.requestIds().size());
@@ -89,6 +93,10 @@ final class MessageText {
                     case PeerMessage.QueryResponse response ->
                         response.body().getClass().getSimpleName();
                     case PeerMessage.CorruptionCheck check -> check.toString();
+                    case PeerMessage.RecordRequest request ->
+                        "asks for records: " + request.body().getKeysCount();
+                    case PeerMessage.RecordResponse response ->
+                        "sends records: " + response.body().getCopiesCount();
                     case PeerMessage.RepeatedProposal repeated -> "again " + of(repeated.proposal());
                     case PeerMessage.ProposalsRejected rejected ->
                         "Refused " + rejected.requestIds().size();

@@ -3,6 +3,7 @@ package io.actd.simulation.cluster;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordBlock;
+import io.actd.persistence.backend.StoreDamage;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.protocol.lock.Lock;
 import io.actd.simulation.scheduler.VirtualProcess;
@@ -49,6 +50,23 @@ final class SerializedBackend implements Backend {
     @Override
     public long heapBytes() {
         return store.heapBytes();
+    }
+
+    @Override
+    public StoreDamage damage() {
+        return store.damage();
+    }
+
+    @Override
+    public byte @Nullable [] getIfIntact(byte[] key) {
+        return store.getIfIntact(key);
+    }
+
+    @Override
+    public int repair(WriteBatch copies) {
+        try (var held = lock.acquire()) {
+            return store.repair(copies);
+        }
     }
 
     @Override

@@ -1,0 +1,218 @@
+package io.actd.actors.corruption;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import com.google.protobuf.UnsafeByteOperations;
+import io.actd.actors.api.MemberEvent;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerTransport;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.CorruptStoreException;
+import io.actd.persistence.backend.StoreDamage.DamagedRecord;
+import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.identity.MemberIds;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.protocol.api.Member;
+import io.actd.protocol.peer.PeerProto;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/**
+ * Fetches the damaged records of one store from the peers, whatever their role. It asks one connected peer at a time for one batch of
+ * records. A copy counts whenever it arrives, because the backend verifies it. Confined to the {@link StoreRepairer}.
+ */
+final class RecordFetcher {
+    private static final Logger LOG = LoggerFactory.getLogger(RecordFetcher.class);
+
+    private static final int BATCH_RECORDS = 256;
+    /** A request and a response end with the record that reaches this size. */
+    private static final int BATCH_BYTES = 512 << 10;
+    /** A response may take an election timeout, and this long for each byte, which is a little less than 1 Mbit/s. */
+    private static final long NANOS_PER_BYTE = 10_000;
+
+    private static final int MIN_ATTEMPTS = 3;
+    private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
+    private static final int MAX_LOGGED_KEY_BYTES = 256;
+
+    private final MemberApi member;
+    private final PeerTransport peers;
+    private final MvccStore store;
+    private final Clock clock;
+    private final Duration electionTimeout;
+
+    /** When each record that could not be fetched is tried again. */
+    private final Map<DamagedRecord, Retry> retries = new HashMap<>();
+
+    private record Retry(int attempts, long dueNanos) {}
+
+    // The batch that is being fetched, the peers that were asked for it, and those that have responded.
+    private final List<DamagedRecord> batch = new ArrayList<>();
+    private final Set<Long> asked = new HashSet<>();
+    private final Set<Long> responded = new HashSet<>();
+    private long batchId;
+    private long deadlineNanos;
+    /** The peer that has supplied the last copy. It is asked first. */
+    private long lastSource;
+
+    RecordFetcher(MemberApi member, PeerTransport peers, MvccStore store, Clock clock, Duration electionTimeout) {
+        this.member = member;
+        this.peers = peers;
+        this.store = store;
+        this.clock = clock;
+        this.electionTimeout = electionTimeout;
+        this.batchId = member.nextRequestId();
+    }
+
+    /** Returns the response to a peer's request. Even a corrupt store supplies the records that it can read. Blocking I/O. */
+    static PeerMessage respond(PeerMessage.RecordRequest request, MvccStore store) {
+        var response =
+                PeerProto.RecordResponse.newBuilder().setId(request.body().getId());
+        long bytes = 0;
+        for (var key : Iterables.limit(request.body().getKeysList(), BATCH_RECORDS)) {
+            var value = bytes < BATCH_BYTES ? readIfIntact(store, key.toByteArray()) : null;
+            if (value == null) continue;
+            response.addCopiesBuilder().setKey(key).setValue(UnsafeByteOperations.unsafeWrap(value));
+            bytes += value.length;
+        }
+        return new PeerMessage.RecordResponse(request.to(), request.from(), response.build());
+    }
+
+    private static byte @Nullable [] readIfIntact(MvccStore store, byte[] key) {
+        try {
+            return store.backend().getIfIntact(key);
+        } catch (CorruptStoreException e) {
+            return null;
+        }
+    }
+
+    /** Returns whether every damaged record is lost, or the connected peers have repeatedly failed to supply it. */
+    boolean hasGivenUp() {
+        var damaged = store.damage().records();
+        return !damaged.isEmpty()
+                && damaged.stream().allMatch(record -> record.isLost() || attempts(record) >= MIN_ATTEMPTS);
+    }
+
+    private int attempts(DamagedRecord record) {
+        var retry = retries.get(record);
+        return retry == null ? 0 : retry.attempts;
+    }
+
+    /** Sends the next request, unless a response is awaited or no record is due. Blocking I/O. */
+    void poll() {
+        batch.removeIf(this::isGone);
+        if (batch.isEmpty()) beginBatch();
+        else if (responded.size() < asked.size() && clock.nanoTime() - deadlineNanos < 0) return;
+        if (batch.isEmpty()) return;
+        var others = member.state().members().all().stream()
+                .map(Member::getID)
+                .filter(id -> id != member.memberId())
+                .toList();
+        var next = others.stream()
+                .filter(id -> !asked.contains(id) && member.connections().isConnected(id))
+                .min(Comparator.comparing(id -> id != lastSource));
+        if (next.isPresent()) ask(next.get());
+        else if (others.isEmpty() || !asked.isEmpty()) endBatch(responded.containsAll(others));
+    }
+
+    private boolean isGone(DamagedRecord record) {
+        return store.damage().find(record.key) != record;
+    }
+
+    private void beginBatch() {
+        batchId++;
+        asked.clear();
+        responded.clear();
+        retries.keySet().removeIf(this::isGone);
+        long bytes = 0;
+        for (var record : store.damage().records().stream()
+                .sorted(Comparator.comparingInt(this::attempts))
+                .toList()) {
+            if (batch.size() == BATCH_RECORDS || bytes >= BATCH_BYTES) break;
+            var retry = retries.get(record);
+            if (retry != null && clock.nanoTime() - retry.dueNanos < 0) continue;
+            // The fault may have been transient, or a compaction may have deleted the record.
+            if (readIfIntact(store, record.key) != null || isGone(record)) continue;
+            batch.add(record);
+            bytes += record.valueBytes;
+        }
+        if (!batch.isEmpty() && !retries.containsKey(batch.getFirst()))
+            describe(LOG.atWarn(), batch).log("found damaged records");
+    }
+
+    private void ask(long peer) {
+        asked.add(peer);
+        var request = PeerProto.RecordRequest.newBuilder().setId(batchId);
+        deadlineNanos = clock.nanoTime() + electionTimeout.toNanos();
+        for (var record : batch) {
+            request.addKeys(ByteString.copyFrom(record.key));
+            deadlineNanos += NANOS_PER_BYTE * record.valueBytes;
+        }
+        peers.send(new PeerMessage.RecordRequest(member.memberId(), peer, request.build()));
+    }
+
+    /** Stores the copies, and returns the number of records that they have repaired. Blocking I/O. */
+    int onResponse(PeerMessage.RecordResponse response) {
+        var copies = new WriteBatch();
+        for (var copy : response.body().getCopiesList())
+            copies.put(Bucket.KEY, copy.getKey().toByteArray(), copy.getValue().toByteArray());
+        int repaired = store.backend().stored().repair(copies);
+        if (response.body().getId() == batchId) responded.add(response.from());
+        if (repaired == 0) return 0;
+        lastSource = response.from();
+        LOG.atInfo()
+                .addKeyValue("records", repaired)
+                .addKeyValue("bytes", response.body().getSerializedSize())
+                .addKeyValue("remote-peer-id", MemberIds.hex(lastSource))
+                .log("repaired damaged records with the copies of a peer");
+        member.listener().onEvent(new MemberEvent.RecordsRepaired(repaired, lastSource));
+        return repaired;
+    }
+
+    /** Even a lost record is asked for again, because a peer that lacks it may only be lagging. */
+    private void endBatch(boolean allHaveResponded) {
+        for (var record : batch) {
+            var delay = Comparators.min(
+                    electionTimeout.multipliedBy(allHaveResponded ? 1L + attempts(record) : 1), MAX_RETRY_DELAY);
+            retries.put(record, new Retry(attempts(record) + 1, clock.nanoTime() + delay.toNanos()));
+        }
+        var lost = batch.stream()
+                .filter(record -> allHaveResponded && !record.isLost())
+                .toList();
+        batch.clear();
+        if (!lost.isEmpty()) reportLost(lost);
+    }
+
+    private void reportLost(List<DamagedRecord> lost) {
+        lost.forEach(DamagedRecord::markLost);
+        member.listener().onEvent(new MemberEvent.RecordsLost(lost.size()));
+        var keys = store.keysOf(Lists.transform(lost, record -> record.key)).stream()
+                .map(key -> TextFormat.escapeBytes(key.substring(0, Math.min(key.size(), MAX_LOGGED_KEY_BYTES))))
+                .toList();
+        describe(LOG.atError(), lost)
+                .addKeyValue("keys", keys)
+                .log("no member has an intact copy of these records; write or delete their keys and compact, or "
+                        + StoreRepairer.ADVICE);
+    }
+
+    private static LoggingEventBuilder describe(LoggingEventBuilder line, List<DamagedRecord> records) {
+        return line.addKeyValue("records", records.size())
+                .addKeyValue("first-revision", RevisionRecords.main(records.getFirst().key))
+                .addKeyValue("error", records.getFirst().reason);
+    }
+}
