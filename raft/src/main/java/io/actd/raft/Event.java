@@ -86,6 +86,9 @@ public sealed interface Event {
      */
     record StoreLost(long appliedIndex) implements Event {}
 
+    /** Undoes {@link StoreLost}: the state machine continues with the entries that it has been given. */
+    record StoreRecovered() implements Event {}
+
     /** The snapshot received from the leader is installed and durable. The log continues after its index. */
     record SnapshotInstalled(SnapshotMetadata snapshot) implements Event {}
 

@@ -68,6 +68,11 @@ public final class Raft {
             }
             case Event.SnapshotAbandoned abandoned -> state.onSnapshotAbandoned();
             case Event.StoreLost lost -> state.onStoreLost(lost.appliedIndex());
+            case Event.StoreRecovered recovered -> {
+                // The proposals that a leader has deferred meanwhile are repeated in the next term.
+                if (state.isStoreLost() && role instanceof Leader) become(role.follow(0));
+                state.onStoreRecovered();
+            }
         }
         return state.finish(role, saveCommit);
     }
@@ -255,5 +260,10 @@ public final class Raft {
     /** True if this member leads, and {@code peer} has reported that it has lost its store. */
     public boolean hasLostStore(long peer) {
         return role instanceof Leader leader && leader.hasLostStore(peer);
+    }
+
+    /** True from {@link Event.StoreLost} until the store is replaced or recovered. */
+    public boolean isStoreLost() {
+        return state.isStoreLost();
     }
 }

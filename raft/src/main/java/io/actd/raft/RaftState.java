@@ -50,7 +50,7 @@ final class RaftState {
     /** [volatile] the index up to which the state machine is durable, monotonic. A snapshot that is taken now is at least that new. */
     private long storedIndex;
 
-    /** [volatile] see {@link Event.StoreLost}. No entries are emitted for applying until a snapshot is installed. */
+    /** [volatile] see {@link Event.StoreLost}. No entries are emitted for applying meanwhile. */
     private boolean storeLost;
 
     /** [volatile] ticks for which this member starts no election; negative if it has not postponed one in this term. */
@@ -296,6 +296,10 @@ final class RaftState {
 
     void onStoreLost(long appliedIndex) {
         storeLost |= appliedIndex >= storedIndex;
+    }
+
+    void onStoreRecovered() {
+        storeLost = false;
     }
 
     /** See {@link Message.HeartbeatResponse#neededSnapshotIndex}. */

@@ -3,7 +3,6 @@ package io.actd.actors.cluster;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerQueries;
-import io.actd.protocol.Feature;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.MemberStatus;
@@ -39,8 +38,7 @@ public final class StatusExchange {
     /** See {@link MemberApi#statusOf}. */
     public CompletionStage<MemberStatus> statusOf(long id) {
         if (id == member.memberId()) return CompletableFuture.completedStage(reported(ownStatus()));
-        if (!member.connections().isConnected(id) || !member.state().members().allows(Feature.EXTENSIONS))
-            return CompletableFuture.completedStage(unknown(id));
+        if (!member.connections().isConnected(id)) return CompletableFuture.completedStage(unknown(id));
         return queries.ask(id, PeerProto.StatusRequest.getDefaultInstance(), MemberStatus.class, timeout)
                 .thenApply(status -> status.map(StatusExchange::reported).orElseGet(() -> unknown(id)));
     }

@@ -41,7 +41,9 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
             "restore a backup, or stop the member and run \"actdutl salvage --data-dir DIR --output-dir NEW_DIR\"";
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+
+    /** After this many election timeouts without an intact voter, the member continues with its damaged store. */
+    private static final int MAX_ROUNDS_WITHOUT_SOURCE = 5;
 
     /** The messages of the repairer. */
     public sealed interface Command {}
@@ -59,9 +61,8 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
 
     private record VoterStatus(MvccStore about, MemberStatus status) implements Command {}
 
-    private enum Timer implements Command {
-        ASK_VOTERS,
-        WARN
+    private enum AskVoters implements Command {
+        INSTANCE
     }
 
     /** What the repairer uses of its member. */
@@ -76,6 +77,8 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
     private final RecordFetcher fetcher;
     private final ActorRef<Scrubber.Command> scrubber;
     private boolean reportedCorruption;
+    /** How often the voters were asked since one of them could have replaced the store. */
+    private int roundsWithoutSource;
 
     /** Creates the behavior, which must be spawned on {@link #dispatcher()}. */
     public static Behavior<Command> create(Dependencies dependencies) {
@@ -120,8 +123,7 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
                 case Requested(var request) -> dependencies.peers().send(RecordFetcher.respond(request, store));
                 case Received(var response) -> onReceived(response);
                 case VoterStatus voter -> onVoterStatus(voter);
-                case Timer.ASK_VOTERS -> askVoters();
-                case Timer.WARN -> warn();
+                case AskVoters ask -> askVoters();
             }
         } catch (BackendClosedException | CorruptStoreException e) {
             getContext().getLog().debug("the store was replaced, or has recorded further damage", e);
@@ -146,15 +148,11 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
     }
 
     private void check() {
-        if (damage.corruption() != null) {
-            reportCorruption();
-            return;
-        }
-        if (replacementReason() != null && !timers.isTimerActive(Timer.ASK_VOTERS)) {
-            timers.startTimerWithFixedDelay(Timer.ASK_VOTERS, Duration.ZERO, dependencies.electionTimeout());
-            timers.startTimerWithFixedDelay(
-                    Timer.WARN, dependencies.electionTimeout().multipliedBy(2), WARNING_INTERVAL);
-        }
+        boolean corrupt = damage.corruption() != null;
+        if (corrupt && !reportedCorruption) reportCorruption();
+        reportedCorruption = corrupt;
+        if (corrupt) return;
+        if (!timers.isTimerActive(AskVoters.INSTANCE)) askVoters();
         if (damage.recordCount() == 0) return;
         timers.startSingleTimer(Check.INSTANCE, POLL_INTERVAL);
         fetcher.poll();
@@ -174,11 +172,22 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
     }
 
     private void askVoters() {
-        if (replacementReason() == null) {
-            timers.cancel(Timer.ASK_VOTERS);
-            timers.cancel(Timer.WARN);
+        var reason = replacementReason();
+        if (reason == null && damage.corruption() == null) {
+            roundsWithoutSource = 0;
             return;
         }
+        if (++roundsWithoutSource == MAX_ROUNDS_WITHOUT_SOURCE) {
+            damage.setAbandoned(null);
+            if (reason != null)
+                getContext()
+                        .getLog()
+                        .error(
+                                "local store is damaged: {}; no other voter with an intact store responds. If there is none, {}",
+                                reason,
+                                ADVICE);
+        }
+        timers.startSingleTimer(AskVoters.INSTANCE, dependencies.electionTimeout());
         var self = getContext().getSelf();
         for (long voter : member.state().membership().voters()) {
             if (voter != member.memberId())
@@ -192,22 +201,14 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
         if (reason == null || voter.about() != store || !StatusExchange.hasIntactStore(voter.status())) return;
         // A voter that has not applied the next entry yet may lack the same record.
         if (damage.tableDamage() != null
-                || voter.status().getAppliedIndex() > member.state().appliedIndex()) damage.markCorrupt(reason);
-    }
-
-    private void warn() {
-        getContext()
-                .getLog()
-                .error(
-                        "local store is damaged: {}; no other voter with an intact store responds. If there is none, {}",
-                        replacementReason(),
-                        ADVICE);
+                || voter.status().getAppliedIndex() > member.state().appliedIndex()) {
+            roundsWithoutSource = 0;
+            damage.setAbandoned(reason);
+        }
     }
 
     private void reportCorruption() {
-        if (reportedCorruption) return;
-        reportedCorruption = true;
-        timers.cancelAll();
+
         if (member.status().isLeader())
             member.listener().onEvent(new MemberEvent.TransferStarted(TransferReason.CORRUPT_STORE));
         getContext()

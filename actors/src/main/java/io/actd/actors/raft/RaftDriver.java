@@ -296,6 +296,10 @@ final class RaftDriver {
         // The index is read first, so that the core recognizes a store that the applier is about to replace.
         long appliedIndex = dependencies.state().appliedIndex();
         if (dependencies.state().isCorrupt()) feed(new Event.StoreLost(appliedIndex));
+        else if (raft().isStoreLost()) {
+            applier.tell(new Applier.Apply(List.of())); // it may still hold entries
+            feed(new Event.StoreRecovered());
+        }
     }
 
     private void onSnapshotSent(SnapshotSender.Finished finished) {

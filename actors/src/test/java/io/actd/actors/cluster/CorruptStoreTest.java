@@ -261,6 +261,23 @@ class CorruptStoreTest {
     }
 
     @Test
+    void lastVoterFindsDamageDuringTheRepair_othersServeAgain() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var leader = cluster.leader();
+            var followers = cluster.without(leader);
+            cluster.network.drop(message -> message instanceof SnapshotChunk);
+            for (var member : followers) {
+                member.api().state().store().damage().reportTableDamage("a test says so");
+                TestCluster.await("it awaits a snapshot", member::isCorrupt);
+            }
+            ok(leader.put("k", "v"));
+            leader.api().state().store().damage().reportTableDamage("a test says so");
+            followers.forEach(CorruptStoreTest::awaitRepair);
+            assertFalse(leader.isCorrupt());
+        }
+    }
+
+    @Test
     void txnWritesOnlyOnTheMajority_revisionsRevealTheOtherMember() {
         try (var cluster = TestCluster.ofThree(dir, CorruptionCheckSettings.NONE)) {
             ok(cluster.leader().put("k", "v"));

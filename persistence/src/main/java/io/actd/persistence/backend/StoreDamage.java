@@ -61,6 +61,7 @@ public final class StoreDamage {
 
     private volatile @Nullable String tableDamage;
     private volatile @Nullable String corruption;
+    private volatile @Nullable String abandonment;
     private volatile @Nullable Runnable listener;
 
     /** Sets the only listener, which runs whenever damage is found and must not block. Without one, no read waits for a repair. */
@@ -128,12 +129,19 @@ public final class StoreDamage {
 
     /** Returns why the store is corrupt, or null if it is not. */
     public @Nullable String corruption() {
-        return corruption;
+        var reason = corruption;
+        return reason != null ? reason : abandonment;
     }
 
     /** Makes the store corrupt for as long as it is open. */
     public void markCorrupt(String reason) {
         if (corruption == null) corruption = reason;
+        notifyListener();
+    }
+
+    /** Makes a store that could still be written count as corrupt, so that it is replaced. A null reason undoes that. */
+    public void setAbandoned(@Nullable String reason) {
+        abandonment = reason;
         notifyListener();
     }
 }
