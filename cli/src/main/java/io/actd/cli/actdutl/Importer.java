@@ -42,7 +42,8 @@ record Importer(Path dataDir, @Nullable Path walDir) {
                     applied = derived.finish(store);
                 }
                 // If etcd is running, its WAL may have grown since the first read, which is harmless.
-                created.finish(applied, WalTail.after(applied.index(), readWal(wal, etcd)), null);
+                var tail = WalTail.after(applied.index(), readWal(wal, etcd));
+                created.finish(applied, tail.inRecoveryTerm(DataDirBuilder.ENVIRONMENT.clock()), null);
                 return applied.index();
             }
         }

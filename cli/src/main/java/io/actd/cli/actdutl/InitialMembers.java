@@ -25,7 +25,8 @@ import java.util.TreeMap;
  * @param members sorted by ID
  */
 record InitialMembers(long self, long clusterId, List<Member> members) {
-    static final long TERM = 1;
+    /** The term of the entries that add the members. It must be the same on all of them, whenever each is restored. */
+    private static final long TERM = 1;
 
     static InitialMembers of(String name, String initialCluster, String token, String advertised) {
         try {

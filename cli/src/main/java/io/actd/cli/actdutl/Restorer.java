@@ -58,7 +58,7 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
     private long writeTo(DataDirBuilder target, Future<byte[]> checked) throws IOException {
         try (var store = target.newStore()) {
             long revision = laterChanges.addTo(store, copy(file, store));
-            long replayedIndex = ConsistentIndex.read(store.flush()).index(); // 0 if no log was replayed
+            var replayed = ConsistentIndex.read(store.flush()); // its index is 0 if no log was replayed
             if (bumpRevision > 0) {
                 revision += bumpRevision;
                 RevisionRecords.bumpRevision(revision, store::put);
@@ -66,10 +66,10 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
             replaceMembers(store);
             var snapshotMetadata = store.finish();
             var owner = new WalMetadata(initialMembers.self(), initialMembers.clusterId());
-            var log = new WalTail(owner, new HardState(InitialMembers.TERM, 0, snapshotMetadata.index()), List.of());
+            var log = new WalTail(owner, new HardState(replayed.term(), 0, snapshotMetadata.index()), List.of()).inRecoveryTerm(DataDirBuilder.ENVIRONMENT.clock());
             store.close();
             target.markRestored(initialMembers.marker());
-            target.finish(snapshotMetadata, log, incarnation(result(checked), replayedIndex, revision));
+            target.finish(snapshotMetadata, log, incarnation(result(checked), replayed.index(), revision));
             return revision;
         }
     }

@@ -180,4 +180,24 @@ class RestoredExtensionsTest {
             }
         }
     }
+
+    private static long term(Actd member) {
+        return Long.parseLong(run(member, "put k v -w json").replaceAll("(?s).*\"raft_term\":([0-9]+).*", "$1"));
+    }
+
+    @Test
+    void sameBackupRestoredTwice_termAlwaysRises() throws Exception {
+        try (var server = TestServer.start(directory.resolve("old"))) {
+            long seen = term(server);
+            try (var backup = backup(server)) {
+                for (var name : List.of("first", "second")) {
+                    try (var member = restored(backup, name)) {
+                        long term = term(member);
+                        assertTrue(term > seen, term + " follows " + seen);
+                        seen = term;
+                    }
+                }
+            }
+        }
+    }
 }

@@ -85,6 +85,8 @@ class ImporterTest {
 
         var imported = new StoppedMember(target, null);
         var log = imported.readWal();
+        var original = StoppedMember.readWal(directory.resolve("etcd/member/wal"));
+        assertTrue(log.hardState().currentTerm() > original.hardState().currentTerm() + 1000, "etcd may have run on");
         var environment = DataDirBuilder.ENVIRONMENT;
         var backend = new BufferedBackend(imported.open(log), environment.failpoints());
         try (var state = StateMachine.open(

@@ -163,7 +163,7 @@ final class EtcdDataDirConverter {
             }
             var applied = derived.finish(store);
             var incarnation = new Incarnation(data.hash().asLong(), System.currentTimeMillis(), Map.of());
-            WalTail.after(applied.index(), wal).writeTo(environment, newWal, applied, incarnation);
+            WalTail.after(applied.index(), wal).inRecoveryTerm(environment.clock()).writeTo(environment, newWal, applied, incarnation);
         }
         environment.failpoints().hit("convert-before-complete");
         disk.syncDirectory(part.resolve("snap"));

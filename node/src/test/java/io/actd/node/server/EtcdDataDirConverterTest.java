@@ -123,6 +123,21 @@ class EtcdDataDirConverterTest {
     }
 
     @Test
+    void sameSnapshotRestoredAgain_termExceedsThatOfTheFirstRestore() throws Exception {
+        long seen = 0;
+        for (var name : List.of("first", "second")) {
+            var flags = member(name);
+            restore(flags);
+            startAndPut(flags);
+            long term = Wal.read(disk, dir.resolve(name + "/member/wal"))
+                    .hardState()
+                    .currentTerm();
+            assertTrue(term > seen, term + " follows " + seen);
+            seen = term;
+        }
+    }
+
+    @Test
     void slowConversion_isAliveAndReportsItsProgress() throws Exception {
         var flags = member("m1");
         var metrics = "http://127.0.0.1:" + Ports.free();

@@ -35,4 +35,16 @@ public record Incarnation(long id, long sinceMillis, Map<Long, Long> initialDisk
     public static Incarnation forced(long random, long nowMillis) {
         return new Incarnation(random == 0 ? 1 : random, nowMillis, Map.of());
     }
+
+    /**
+     * Returns the Raft term from which a member continues older data. Clients such as Patroni reject a term below one that they have
+     * seen with the same cluster ID. The data does not know of later elections or recoveries, but the clock is ahead of them all,
+     * because a cluster holds fewer than one election per millisecond. Members need not agree, because Raft adopts the highest term.
+     *
+     * @param knownTerm the highest term in the data
+     * @param nowMillis since the Unix epoch
+     */
+    public static long recoveryTerm(long knownTerm, long nowMillis) {
+        return Math.max(knownTerm + 1, nowMillis);
+    }
 }

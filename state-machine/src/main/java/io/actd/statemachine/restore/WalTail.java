@@ -1,5 +1,6 @@
 package io.actd.statemachine.restore;
 
+import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
@@ -35,6 +36,12 @@ public record WalTail(WalMetadata owner, HardState hardState, List<Entry> entrie
         }
         var rest = log.entries().subList((int) from, log.entries().size());
         return new WalTail(log.metadata(), log.hardState(), rest);
+    }
+
+    /** Returns the same entries in the {@link Incarnation#recoveryTerm}, for a member that continues from a copy of older data. */
+    public WalTail inRecoveryTerm(Clock clock) {
+        long term = Incarnation.recoveryTerm(hardState.currentTerm(), clock.epochMillis());
+        return new WalTail(owner, new HardState(term, 0, hardState.commitIndex()), entries);
     }
 
     /**
