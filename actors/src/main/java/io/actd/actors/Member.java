@@ -73,6 +73,9 @@ public final class Member {
     /** The handover that was started for a {@link PrepareStop} has ended. */
     record StopPrepared(ActorRef<Done> replyTo) implements Command {}
 
+    /** A stopping member checks again whether its WAL has all that it has applied. */
+    record CheckWal() implements Command {}
+
     /** The handover that was started for a {@link Stop} has ended. */
     record HandoverEnded() implements Command {}
 

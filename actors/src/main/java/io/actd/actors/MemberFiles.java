@@ -65,7 +65,7 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
                 var alone = Incarnation.forced(
                         environment.random().nextLong(), environment.clock().epochMillis());
                 identity = identity.withIncarnation(alone, environment, config.walDir());
-                ForceNewCluster.of(config.self().getID(), wal.recovered(), state)
+                ForceNewCluster.of(config.self().getID(), wal.recovered(), state, alone.sinceMillis())
                         .write(wal);
                 wal.close();
                 wal = Wal.open(environment, config.walDir(), options);

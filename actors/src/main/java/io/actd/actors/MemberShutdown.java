@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -19,10 +20,11 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * The behaviors of the {@link Member} guardian while it exits. A graceful stop has three phases:
+ * The behaviors of the {@link Member} guardian while it exits. A graceful stop has four phases:
  *
  * <ol>
  *   <li>a leader transfers its leadership ({@link LeadershipHandover}), unless {@link Member.PrepareStop} has done so;
+ *   <li>the WAL catches up with the applied entries;
  *   <li>new requests are rejected, and all actors stop;
  *   <li>the peers are notified, and the files are flushed and closed.
  * </ol>
@@ -35,6 +37,8 @@ final class MemberShutdown {
     static final String FATAL_ERROR = "stopping the member after a fatal error";
 
     private static final String CLOSE_FAILED = "failed to close the store and the WAL";
+    private static final Duration WAL_CHECK_INTERVAL = Duration.ofMillis(10);
+    private static final int MAX_WAL_CHECKS = 1000;
 
     private final ActorContext<Member.Command> context;
     private final MemberFacade facade;
@@ -102,9 +106,23 @@ final class MemberShutdown {
     /** Starts a graceful stop. Even a prepared member may lead, if another one that stops has chosen it meanwhile. */
     Behavior<Member.Command> onStop(Member.Stop stop) {
         requesters.add(stop.replyTo());
-        if (!startHandover(new Member.HandoverEnded())) return stopActors();
+        var ended = new Member.HandoverEnded();
+        Supplier<Behavior<Member.Command>> next = () -> awaitWal(facade.state().appliedIndex(), 0);
+        return startHandover(ended) ? awaiting(ended, next) : next.get();
+    }
+
+    /** The member may have acknowledged writes that its WAL lacks (ADR 24), and its disk may be the only one that survives. */
+    private Behavior<Member.Command> awaitWal(long index, int checks) {
+        if (facade.state().persistedIndex() >= index || checks == MAX_WAL_CHECKS) return stopActors();
+        if (checks == 0) context.getLog().info("waiting for the WAL to sync the applied entries");
+        var check = new Member.CheckWal();
+        context.scheduleOnce(WAL_CHECK_INTERVAL, context.getSelf(), check);
+        return awaiting(check, () -> awaitWal(index, checks + 1));
+    }
+
+    private Behavior<Member.Command> awaiting(Member.Command message, Supplier<Behavior<Member.Command>> next) {
         return Behaviors.receive(Member.Command.class)
-                .onMessageEquals(new Member.HandoverEnded(), this::stopActors)
+                .onMessageEquals(message, next::get)
                 .onMessage(Member.Stop.class, this::onRepeatedStop)
                 .onSignal(Terminated.class, this::onChildTerminated)
                 .onSignal(PostStop.class, this::onPostStop)

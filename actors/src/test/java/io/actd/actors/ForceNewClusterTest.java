@@ -2,6 +2,7 @@ package io.actd.actors;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
@@ -10,13 +11,16 @@ import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.persistence.wal.WalRecovery;
+import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.Membership;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
+import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.cluster.ConfChanges;
 import java.util.ArrayList;
@@ -28,6 +32,7 @@ import org.junit.jupiter.api.Test;
 /** Spec OP-52, track record M6: the result has one voter and no learner, whatever changes were in flight. */
 class ForceNewClusterTest {
     private static final long TERM = 4;
+    private static final long NOW_MILLIS = 1_000_000;
 
     private final Environment environment =
             new Environment(Clock.system(), new SystemDisk(), new Random(1), new Failpoints());
@@ -58,7 +63,8 @@ class ForceNewClusterTest {
                 self,
                 new WalRecovery(
                         new WalMetadata(self, 9), new HardState(TERM, 2, committed), SnapshotMetadata.NONE, log),
-                state);
+                state,
+                NOW_MILLIS);
     }
 
     /** The membership once the remaining log is applied. */
@@ -81,13 +87,12 @@ class ForceNewClusterTest {
         add(4, true);
         log.forEach(state::apply);
         var forced = forced(1, 4);
-        assertEquals(3, forced.changes().size());
-        assertEquals(new HardState(TERM, 0, 7), forced.hardState());
+        assertEquals(new HardState(NOW_MILLIS, 0, 8), forced.hardState());
         assertEquals(only(1), after(forced));
     }
 
     @Test
-    void uncommittedEntries_areDiscarded() {
+    void uncommittedConfChanges_areDiscarded() {
         add(1, false);
         add(2, false);
         log.forEach(state::apply);
@@ -117,9 +122,32 @@ class ForceNewClusterTest {
     }
 
     @Test
-    void singleMember_changesNothing() {
+    void singleMember_discardsAnUncommittedAddition() {
         add(1, false);
         log.forEach(state::apply);
-        assertEquals(List.of(), forced(1, 1).changes());
+        add(2, false);
+        var forced = forced(1, 1);
+        assertEquals(2, forced.changes().getFirst().index());
+        assertEquals(only(1), after(forced));
+    }
+
+    @Test
+    void writesAfterTheSavedCommitIndex_areKeptUpToItsOwnUncommittedRemoval() {
+        add(1, false);
+        add(2, false);
+        var put =
+                InternalRaftRequest.newBuilder().setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")));
+        log.add(new Entry(TERM, 3, Entry.Type.NORMAL, CommandPayload.of(put.build())));
+        change(ConfChanges.remove(0, 1));
+        assertEquals(only(1), after(forced(1, 2)));
+        assertEquals(1, state.store().keyCount());
+    }
+
+    @Test
+    void clockIsBehindTheTerm_termStillRises() {
+        add(1, false);
+        var recovered = new WalRecovery(new WalMetadata(1, 9), new HardState(TERM, 1, 1), SnapshotMetadata.NONE, log);
+        assertEquals(
+                TERM + 1, ForceNewCluster.of(1, recovered, state, 0).hardState().currentTerm());
     }
 }

@@ -202,12 +202,7 @@ public final class TestMember {
                 && !system.getWhenTerminated().toCompletableFuture().isDone();
     }
 
-    /** Waits for the WAL first, so that the stop flushes what the member has applied. */
     public void stop() {
-        var api = opened.getNow(null);
-        if (api != null && isUp())
-            TestCluster.await(
-                    "the WAL", () -> api.state().persistedIndex() >= api.state().appliedIndex());
         awaitResult(stopLater());
         awaitExit();
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.extension.MemberDrainRequest;
 import io.actd.protocol.extension.MembershipSetRequest;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -215,6 +217,34 @@ class OperatorStepsTest {
             cluster.awaitAllReady();
             assertTrue(cluster.hosts.stream().allMatch(OperatedCluster::hasKey));
             awaitUrlsRecorded(cluster);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    void survivorIsKilledOrStopsWithASlowDisk_newClusterHasItsLastWrite(boolean leader, boolean slow) {
+        try (var cluster = new OperatedCluster(FIRST, false, 3)) {
+            cluster.start();
+            var survivor = cluster.hosts.stream()
+                    .filter(host -> host.isLeader() == leader)
+                    .findFirst()
+                    .orElseThrow();
+            if (slow) survivor.disk().slowBy(Duration.ofMillis(900).toNanos());
+            for (var key : List.of("a", "b", "c"))
+                cluster.callOn(
+                        survivor,
+                        PutRequest.newBuilder()
+                                .setKey(ByteString.copyFromUtf8(key))
+                                .build());
+            if (slow) survivor.stopGracefully();
+            else survivor.stop(ExitCause.KILLED);
+            cluster.await("the survivor has stopped", 30, () -> !survivor.isRunning());
+            for (var host : cluster.hosts) if (host != survivor) host.loseDisk(ExitCause.KILLED);
+
+            survivor.startAsNewCluster();
+            cluster.await("the survivor is ready", 60, survivor::isReady);
+            assertEquals(
+                    4, Objects.requireNonNull(survivor.api()).state().store().keyCount());
         }
     }
 
