@@ -63,6 +63,7 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
                 revision += bumpRevision;
                 RevisionRecords.bumpRevision(revision, store::put);
             }
+            store.retainPlaceholder();
             replaceMembers(store);
             var snapshotMetadata = store.finish();
             var owner = new WalMetadata(initialMembers.self(), initialMembers.clusterId());

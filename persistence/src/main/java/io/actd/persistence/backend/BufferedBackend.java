@@ -33,7 +33,8 @@ public final class BufferedBackend implements AutoCloseable {
         }
     }
 
-    private static final Set<String> UNHASHED_META = Set.of("consistent_index", "term", "storageVersion");
+    private static final Set<String> UNHASHED_META =
+            Set.of("retainedPlaceholder", "consistent_index", "term", "storageVersion");
 
     private final Backend delegate;
     private final Failpoints failpoints;

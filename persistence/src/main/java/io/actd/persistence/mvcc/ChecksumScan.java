@@ -71,7 +71,9 @@ final class ChecksumScan {
     private boolean add(RecordBlock block, Visitor visitor, BooleanSupplier isFull) {
         boolean mayHaveTombstones = RevisionKeys.main(block.lastKey()) >= finishedCompaction
                 && RevisionKeys.main(block.firstKey()) <= compactedRevision;
-        if (mayHaveTombstones || obsolete.hasAnyUpTo(block.lastKey())) {
+        // The index does not know where the placeholder of an earlier restore is.
+        boolean mayHavePlaceholder = finishedCompaction < store.placeholderRevision;
+        if (mayHaveTombstones || mayHavePlaceholder || obsolete.hasAnyUpTo(block.lastKey())) {
             for (var records = block.cursor(); records.next(); ) {
                 var key = records.key();
                 if (isFull.getAsBoolean()) {

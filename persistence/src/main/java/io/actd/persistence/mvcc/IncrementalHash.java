@@ -16,8 +16,7 @@ public final class IncrementalHash {
         this.compactedRevision = compactedRevision;
         // Of the compacted records, etcd hashes those that are still current. If no key exists, it hashes all that are
         // left.
-        long obsoleteAt =
-                compactedRevision < 0 || store.index.all().count(revision) == 0 ? compactedRevision : revision;
+        long obsoleteAt = compactedRevision < 0 || store.hasNoKeyAt(revision) ? compactedRevision : revision;
         this.scan = new ChecksumScan(store, revision, obsoleteAt, compactedRevision);
     }
 
@@ -28,7 +27,7 @@ public final class IncrementalHash {
 
     private boolean isHashed(byte[] recordKey, int valueBytes, boolean obsolete) {
         if (RevisionKeys.main(recordKey) > compactedRevision) return true;
-        return !obsolete && !RevisionKeys.isTombstone(recordKey) && valueBytes > 0;
+        return !obsolete && !RevisionKeys.isTombstone(recordKey) && !store.isObsoletePlaceholder(recordKey, valueBytes);
     }
 
     /** Returns the hash, or empty if it is not finished or a compaction has invalidated it. */

@@ -86,6 +86,8 @@ public final class MvccStore {
     final IndexCheckpoint checkpoint;
     /** The compacted revision when the store was loaded. */
     final long loadedCompaction;
+    /** The revision of the {@link RevisionRecords#retainPlaceholder retained placeholder}, or -1. */
+    final long placeholderRevision;
     /** The revision of the last compaction that has deleted all its records, or -1. */
     volatile long finishedCompaction;
 
@@ -141,6 +143,7 @@ public final class MvccStore {
         this.revision = Math.max(Math.max(1, loaded.lastMain), Math.max(scheduled, finished));
         this.compactedRevision = Math.max(scheduled, finished);
         this.loadedCompaction = scheduled;
+        this.placeholderRevision = loaded.placeholderRevision;
         this.finishedCompaction = finished;
         this.loadedFromCheckpoint = !loaded.segments.isEmpty();
         this.checkpoint = new IndexCheckpoint(this, loaded);
@@ -551,6 +554,16 @@ public final class MvccStore {
      */
     public IncrementalHash incrementalHash(long atRevision, long compacted) {
         return new IncrementalHash(this, atRevision, compacted);
+    }
+
+    /** Returns whether etcd's index would have no key at this revision, which changes the records that it hashes. */
+    boolean hasNoKeyAt(long atRevision) {
+        return placeholderRevision < 0 && index.all().count(atRevision) == 0;
+    }
+
+    /** Returns whether a record is a placeholder of {@code --bump-revision} that a compaction removes. */
+    boolean isObsoletePlaceholder(byte[] recordKey, int valueBytes) {
+        return valueBytes == 0 && RevisionKeys.main(recordKey) != placeholderRevision;
     }
 
     /** Returns the hash computed by the compaction at this revision, if it is a recent one (spec FM-76). */

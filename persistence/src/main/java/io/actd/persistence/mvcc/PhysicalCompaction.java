@@ -79,7 +79,7 @@ public final class PhysicalCompaction {
             if (store.checkpoint.stepUpTo(revision)) return true;
             // Reads that start from now on cannot be below this revision.
             if (!store.openReads.tryStartCompaction(revision, acceptedNanos)) return true;
-            noKeyExists = store.index.all().count(revision) == 0;
+            noKeyExists = store.hasNoKeyAt(revision);
             scan = new ChecksumScan(store, revision, revision, revision);
         }
         if (!scan.isFinished()) {
@@ -100,9 +100,9 @@ public final class PhysicalCompaction {
     private boolean visit(byte[] recordKey, int valueBytes, boolean obsolete) {
         long main = RevisionKeys.main(recordKey);
         boolean tombstone = RevisionKeys.isTombstone(recordKey);
-        // A watch that starts at the compacted revision must see its deletions. Only --bump-revision leaves an empty
-        // record.
-        boolean deleted = obsolete || (tombstone && main < revision) || valueBytes == 0;
+        // A watch that starts at the compacted revision must see its deletions.
+        boolean deleted =
+                obsolete || (tombstone && main < revision) || store.isObsoletePlaceholder(recordKey, valueBytes);
         if (deleted) {
             deletions.delete(Bucket.KEY, recordKey.clone());
             batch = batch.plusRecord((long) recordKey.length + valueBytes);

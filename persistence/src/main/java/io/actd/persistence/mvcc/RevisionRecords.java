@@ -1,6 +1,7 @@
 package io.actd.persistence.mvcc;
 
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.RecordCodec;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 
@@ -11,6 +12,9 @@ public final class RevisionRecords {
     public interface BucketWriter {
         void put(Bucket bucket, byte[] key, byte[] value);
     }
+
+    /** The record of bucket {@code meta} that holds the key of the placeholder which the store retains. */
+    static final byte[] PLACEHOLDER = RecordCodec.utf8("retainedPlaceholder");
 
     private RevisionRecords() {}
 
@@ -36,6 +40,14 @@ public final class RevisionRecords {
     public static void bumpRevision(long revision, BucketWriter store) {
         store.put(Bucket.KEY, RevisionKeys.put(revision, 0), new byte[0]);
         store.put(Bucket.META, CompactionQueue.SCHEDULED, RevisionKeys.start(revision));
+    }
+
+    /**
+     * Makes a new store keep and hash its newest placeholder, which etcd treats as the current value of the empty key. A store
+     * without this mark drops its placeholders, because its hash must equal that of peers that run actd 0.3.0.
+     */
+    public static void retainPlaceholder(byte[] key, BucketWriter store) {
+        store.put(Bucket.META, PLACEHOLDER, key);
     }
 
     /**

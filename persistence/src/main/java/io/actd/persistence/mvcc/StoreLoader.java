@@ -29,6 +29,8 @@ final class StoreLoader {
     List<Segment> segments = List.of();
     /** The main revision of the newest record. */
     long lastMain;
+    /** See {@link MvccStore#placeholderRevision}. */
+    long placeholderRevision = -1;
 
     RecordCount all = RecordCount.NONE;
     /** The records at or below the compacted revision. */
@@ -50,6 +52,9 @@ final class StoreLoader {
     /** Loads a whole store, and reports the progress. Blocking I/O. */
     void load(BufferedBackend backend, Environment environment) {
         compactedRevision = decodeRevision(backend.get(Bucket.META, CompactionQueue.SCHEDULED));
+        var placeholder = backend.get(Bucket.META, RevisionRecords.PLACEHOLDER);
+        if (placeholder != null && backend.get(Bucket.KEY, placeholder) != null)
+            placeholderRevision = RevisionKeys.main(placeholder);
         restoreCheckpoint(backend, environment);
         for (var listener : listeners) listener.onCompacted(compactedRevision);
         long bytes = Math.max(0, backend.sizeBytes() - all.bytes());
@@ -114,7 +119,8 @@ final class StoreLoader {
             if (history.lease != 0) leases.put(key, history.lease);
             return history;
         });
-        // The tombstones at the compacted revision are stored, but not indexed.
+        // The placeholder and the tombstones at the compacted revision are stored, but not indexed.
+        if (placeholderRevision >= 0) count(placeholderRevision, RevisionKeys.PUT_LENGTH);
         try (var records =
                 backend.scan(Bucket.KEY, RevisionKeys.start(Math.max(0, finished)), RevisionKeys.start(finished + 1))) {
             while (records.next()) {

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.persistence.backend.Scrub;
+import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.mvcc.RecoverableStore.Command;
 import io.actd.persistence.mvcc.StoreModel.Op;
 import io.actd.persistence.testkit.SimulatedDisk.Operation;
@@ -265,5 +266,30 @@ final class IndexCheckpointTest {
         member.crash();
         newScrub().step();
         assertEquals(List.of(key(0).key(), key(1).key()), damagedKeys());
+    }
+
+    private void bumpRevision(boolean retained) {
+        long revision = member.store.revision() + 1000;
+        var batch = new WriteBatch();
+        RevisionRecords.bumpRevision(revision, batch::put);
+        if (retained) RevisionRecords.retainPlaceholder(RevisionKeys.put(revision, 0), batch::put);
+        member.store.backend.writeThrough(batch);
+        member.crash();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void revisionBumpedTwice_onlyARetainedPlaceholderRemains(boolean retained) {
+        for (int round = 1; round <= 2; round++) {
+            bumpRevision(retained);
+            long hash = member.hash(0);
+            member.compactAll();
+            assertEquals(hash, member.hash(0));
+            put(member, (round - 1) * KEYS, round * KEYS, 300);
+            compact();
+            assertEquals(round * KEYS + (retained ? 1 : 0), member.store.recordCount());
+        }
+        files.saveCheckpoint(member.store);
+        assertRestarts(true);
     }
 }

@@ -115,6 +115,7 @@ public record EtcdStore(long appliedTerm, EtcdMembers applied, List<Member> memb
         applied.writeTo(store::put);
         // etcd 3.4 stores no term, and Raft needs it to compare logs.
         store.put(Bucket.META, RecordCodec.utf8("term"), RecordCodec.uint64(appliedTerm));
+        store.retainPlaceholder();
         return store.finish();
     }
 }

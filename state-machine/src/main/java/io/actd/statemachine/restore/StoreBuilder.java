@@ -1,5 +1,7 @@
 package io.actd.statemachine.restore;
 
+import io.actd.persistence.mvcc.RevisionRecords;
+import org.jspecify.annotations.Nullable;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.Bucket;
@@ -24,6 +26,7 @@ public final class StoreBuilder implements AutoCloseable {
     private final WriteBatch completion = new WriteBatch();
     private WriteBatch batch = new WriteBatch();
     private long batchBytes;
+    private byte @Nullable [] placeholder;
 
     /**
      * Creates the store in a member's {@code snap} directory. Blocking I/O.
@@ -43,9 +46,15 @@ public final class StoreBuilder implements AutoCloseable {
             completion.put(bucket, key, value);
             return;
         }
+        if (bucket == Bucket.KEY && value.length == 0) placeholder = key;
         batch.put(bucket, key, value);
         batchBytes += key.length + value.length;
         if (batchBytes >= BATCH_BYTES) flush();
+    }
+
+    /** Retains the last placeholder of {@code --bump-revision} that was added, if any. All members of a cluster must do the same. */
+    public void retainPlaceholder() {
+        if (placeholder != null) RevisionRecords.retainPlaceholder(placeholder, this::put);
     }
 
     /** Removes the records of a bucket whose keys match. */
