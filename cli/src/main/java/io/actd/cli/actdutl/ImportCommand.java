@@ -47,7 +47,7 @@ final class ImportCommand extends LocalCommand {
     protected void run() throws IOException {
         var etcd = Objects.requireNonNull(from);
         var target = dataDir == null ? etcd.resolveSibling(etcd.getFileName() + ".actd") : dataDir;
-        long index = new Importer(etcd, walDir).writeTo(target, this::printMembers);
+        long index = new Importer(etcd, walDir).writeTo(target, this::printMembers, this::printWarning);
         printError("imported " + etcd + " to " + target + ", applied up to entry " + index);
     }
 

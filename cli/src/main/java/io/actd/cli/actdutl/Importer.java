@@ -25,7 +25,7 @@ record Importer(Path dataDir, @Nullable Path walDir) {
      *
      * @param beforeWriting receives the members that the new directory will have
      */
-    long writeTo(Path target, Consumer<List<Member>> beforeWriting) throws IOException {
+    long writeTo(Path target, Consumer<List<Member>> beforeWriting, Consumer<String> warnings) throws IOException {
         var wal = walDir == null ? dataDir.resolve("member").resolve("wal") : walDir;
         if (!Files.isDirectory(wal))
             throw CommandException.error(wal + " does not exist: " + dataDir + " is not an etcd data directory");
@@ -40,6 +40,7 @@ record Importer(Path dataDir, @Nullable Path walDir) {
                 try (var store = created.newStore()) {
                     etcd.read("importing", store::put);
                     applied = derived.finish(store);
+                    store.alarmWarnings().forEach(warnings);
                 }
                 // If etcd is running, its WAL may have grown since the first read, which is harmless.
                 var tail = WalTail.after(applied.index(), readWal(wal, etcd));

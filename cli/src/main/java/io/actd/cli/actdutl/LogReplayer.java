@@ -60,7 +60,7 @@ final class LogReplayer implements AutoCloseable {
         return (store, revision) -> {
             if (target.isSnapshot()) return revision;
             if (!target.series().hasLog()) {
-                warnings.accept("Warning: this backup is of etcd, and has only the changes of keys."
+                warnings.accept("this backup is of etcd, and has only the changes of keys."
                         + " Users and roles are those of "
                         + PointInTime.text(target.snapshot().time()));
             }

@@ -3,6 +3,7 @@ package io.actd.cli.actdutl;
 import io.actd.cli.common.CommandException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -50,15 +51,17 @@ final class NewMemberOptions {
     boolean markCompacted;
 
     /** Creates the member's data directory, and returns a message for the user that names the source. */
-    String restore(String source, Path snapshot, boolean check, Restorer.ChangeSource laterChanges) throws IOException {
+    String restore(
+            String source, Path snapshot, boolean check, Restorer.ChangeSource laterChanges, Consumer<String> warnings)
+            throws IOException {
         if (bumpRevision < 0) throw CommandException.error("--bump-revision must not be negative");
         if (markCompacted != bumpRevision > 0) {
             throw CommandException.badArguments("--mark-compacted required if --revision-bump > 0");
         }
         var initialMembers = InitialMembers.of(name, initialCluster, token, peerUrls);
         var target = dataDir == null ? Path.of(name + ".etcd") : dataDir;
-        long revision =
-                new Restorer(snapshot, check, bumpRevision, initialMembers, laterChanges).writeTo(target, walDir);
+        long revision = new Restorer(snapshot, check, bumpRevision, initialMembers, laterChanges)
+                .writeTo(target, walDir, warnings);
         return "restored " + source + " to " + target + ", revision " + revision + "; start it with --name " + name
                 + " --data-dir " + target + (walDir == null ? "" : " --wal-dir " + walDir);
     }

@@ -82,7 +82,8 @@ public final class OfflineBackupCommands extends CommandGroup {
                     backup.toString(),
                     target.series().fetch(target.snapshot()),
                     true,
-                    LogReplayer.upTo(target, this::printError)));
+                    LogReplayer.upTo(target, this::printWarning),
+                    this::printWarning));
         }
     }
 

@@ -69,7 +69,8 @@ final class OfflineSnapshotCommands extends CommandGroup {
         @Override
         protected void run() throws IOException {
             var file = onlyFile("snapshot restore", files);
-            printError(member.restore(file.toString(), file, !skipHashCheck, Restorer.ChangeSource.NONE));
+            printError(member.restore(
+                    file.toString(), file, !skipHashCheck, Restorer.ChangeSource.NONE, this::printWarning));
         }
     }
 }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,13 +41,13 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
     }
 
     /** Returns the revision of the new store. */
-    long writeTo(Path dataDir, @Nullable Path walDir) throws IOException {
+    long writeTo(Path dataDir, @Nullable Path walDir, Consumer<String> warnings) throws IOException {
         try (var target = DataDirBuilder.begin(dataDir, walDir);
                 var checker = Executors.newSingleThreadExecutor()) {
             // Both are slow, so the checksum is computed while the records are copied.
             var checked = checker.submit(() -> StoreFile.verifyChecksum(file, check, bytes -> {}));
             try {
-                return writeTo(target, checked);
+                return writeTo(target, checked, warnings);
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
                 // A checksum mismatch is the more likely cause, so throw that instead if there is one.
                 result(checked);
@@ -55,7 +56,7 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
         }
     }
 
-    private long writeTo(DataDirBuilder target, Future<byte[]> checked) throws IOException {
+    private long writeTo(DataDirBuilder target, Future<byte[]> checked, Consumer<String> warnings) throws IOException {
         try (var store = target.newStore()) {
             long revision = laterChanges.addTo(store, copy(file, store));
             var replayed = ConsistentIndex.read(store.flush()); // its index is 0 if no log was replayed
@@ -67,7 +68,9 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
             replaceMembers(store);
             var snapshotMetadata = store.finish();
             var owner = new WalMetadata(initialMembers.self(), initialMembers.clusterId());
-            var log = new WalTail(owner, new HardState(replayed.term(), 0, snapshotMetadata.index()), List.of()).inRecoveryTerm(DataDirBuilder.ENVIRONMENT.clock());
+            var log = new WalTail(owner, new HardState(replayed.term(), 0, snapshotMetadata.index()), List.of())
+                    .inRecoveryTerm(DataDirBuilder.ENVIRONMENT.clock());
+            store.alarmWarnings().forEach(warnings);
             store.close();
             target.markRestored(initialMembers.marker());
             target.finish(snapshotMetadata, log, incarnation(result(checked), replayed.index(), revision));

@@ -43,4 +43,8 @@ public abstract class LocalCommand implements Callable<Integer> {
     protected final void printError(String line) {
         spec().commandLine().getErr().append(line + "\n").flush();
     }
+
+    protected final void printWarning(String text) {
+        printError("Warning: " + text);
+    }
 }

@@ -279,7 +279,7 @@ class DoctorTest {
     }
 
     @Test
-    void corruptAlarm_hashesCanBeCompared() {
+    void corruptAlarmOfTheOnlyMember_isNamedAndDisarmed() {
         cluster.start(1, Map.of());
         try (var http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
@@ -290,8 +290,7 @@ class DoctorTest {
                     "{'action':'ACTIVATE','alarm':'CORRUPT','memberID':'%s'}"
                             .formatted(Long.toUnsignedString(m(1).member().memberId())));
         }
-        follow("alarm", sees("CORRUPT is active"));
-        cluster.succeed("alarm disarm");
+        follow("alarm", sees("Alarm CORRUPT blocks all writes", "inherited"));
         seesNo("[alarm]");
     }
 

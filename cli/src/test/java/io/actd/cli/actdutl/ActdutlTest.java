@@ -14,6 +14,8 @@ import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.wal.Wal;
 import io.actd.protocol.Feature;
 import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.AlarmRequest.AlarmAction;
+import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.membership.ClusterVersionSetRequest;
@@ -188,7 +190,7 @@ class ActdutlTest {
         assertEquals(List.of("s.db"), List.copyOf(files()));
     }
 
-    private void saveSnapshotAt(ServerVersion version, Path store) throws IOException {
+    private void saveSnapshotAt(ServerVersion version, Path store, AlarmType... alarms) throws IOException {
         var environment = DataDirBuilder.ENVIRONMENT;
         var backend = new BufferedBackend(BackendFactory.NATIVE.open(store, environment), environment.failpoints());
         var options = new StateMachine.Options(0, 2, 1, version, Extensions.state());
@@ -197,12 +199,26 @@ class ActdutlTest {
             var command = InternalRaftRequest.newBuilder()
                     .setClusterVersionSet(ClusterVersionSetRequest.newBuilder().setVer(version.toString()));
             state.apply(new Entry(1, 1, Entry.Type.NORMAL, CommandPayload.of(command.build())));
+            for (var type : alarms) {
+                command.getAlarmBuilder().setAction(AlarmAction.ACTIVATE).setAlarm(type);
+                state.apply(
+                        new Entry(1, state.appliedIndex() + 1, Entry.Type.NORMAL, CommandPayload.of(command.build())));
+            }
             Objects.requireNonNull(state.beginFlush()).run();
             try (var chunks = BoltSnapshot.of(state);
                     var out = Files.newOutputStream(snapshot)) {
                 for (var chunk = chunks.next(); chunk != null; chunk = chunks.next()) out.write(chunk.bytes());
             }
         }
+    }
+
+    @Test
+    void snapshotWithAlarms_restoreNamesEach(@TempDir Path store) throws IOException {
+        saveSnapshotAt(ServerVersion.CURRENT, store, AlarmType.NOSPACE, AlarmType.CORRUPT);
+        var result = restore();
+        assertEquals(0, result.exitCode, result.err);
+        for (var text : List.of("Warning: ", "alarm NOSPACE", "alarm CORRUPT", "actdctl alarm disarm"))
+            assertTrue(result.err.contains(text), result.err);
     }
 
     @Test

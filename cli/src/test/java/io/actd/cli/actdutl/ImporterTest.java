@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,8 +67,8 @@ class ImporterTest {
     }
 
     private void assertRefused(Path etcd, String reason) {
-        var failure = assertThrows(
-                IOException.class, () -> new Importer(etcd, null).writeTo(directory.resolve("actd"), members -> {}));
+        var failure = assertThrows(IOException.class, () -> new Importer(etcd, null)
+                .writeTo(directory.resolve("actd"), members -> {}, warning -> {}));
         assertTrue(failure.getMessage().contains(reason), failure::getMessage);
         assertEquals(List.of("etcd"), List.of(directory.toFile().list()));
     }
@@ -75,10 +76,14 @@ class ImporterTest {
     private void assertImports(String fixture, String... expected) throws IOException {
         var target = directory.resolve("new/actd");
         var announced = new ArrayList<Member>();
-        new Importer(OldEtcd.unpack(fixture, directory.resolve("etcd")), null).writeTo(target, members -> {
-            assertFalse(Files.exists(target.getParent()));
-            announced.addAll(members);
-        });
+        new Importer(OldEtcd.unpack(fixture, directory.resolve("etcd")), null)
+                .writeTo(
+                        target,
+                        members -> {
+                            assertFalse(Files.exists(target.getParent()));
+                            announced.addAll(members);
+                        },
+                        Assertions::fail);
         assertEquals(
                 List.of(expected),
                 announced.stream().map(ImporterTest::describe).sorted().toList());

@@ -137,13 +137,21 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
     }
 
     private void alarms() {
-        alarm(AlarmType.NOSPACE, "Writes that need space are rejected").ifPresent(finding -> cluster.withCompaction(
-                        finding.setAdvice("Free space in the store, in the heap or on the disk."))
-                .addCommands("actdctl defrag --cluster")
-                .addCommands("actdctl alarm disarm"));
-        alarm(AlarmType.CORRUPT, "The members' data differs").ifPresent(finding -> finding.setAdvice(
-                        "Compare the hashes, and replace the member that differs. Disarm the alarm only afterwards.")
-                .addCommands("actdctl endpoint hashkv --cluster"));
+        alarm(AlarmType.NOSPACE, "Alarm NOSPACE blocks the writes that need space")
+                .ifPresent(finding -> cluster.withCompaction(
+                                finding.setAdvice("Free space in the store, in the heap or on the disk."))
+                        .addCommands("actdctl defrag --cluster")
+                        .addCommands("actdctl alarm disarm"));
+        alarm(AlarmType.CORRUPT, "Alarm CORRUPT blocks all writes").ifPresent(finding -> {
+            if (cluster.status().getMembersCount() == 1)
+                finding.setAdvice(
+                                "If the member has logged damaged data, restore a backup. Otherwise disarm the alarm.")
+                        .addCommands("actdctl alarm disarm");
+            else
+                finding.setAdvice(
+                                "Compare the hashes, and replace any member that differs. Disarm the alarm once they are equal.")
+                        .addCommands("actdctl endpoint hashkv --cluster");
+        });
     }
 
     private Optional<Finding.Builder> alarm(AlarmType type, String summary) {
@@ -155,7 +163,8 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
         if (names.isEmpty()) return Optional.empty();
         return Optional.of(found.add("alarm", summary)
                 .setCritical(true)
-                .setEvidence("Alarm " + type + " is active for " + String.join(", ", names) + "."));
+                .setEvidence("Alarm " + type + " is active for " + String.join(", ", names)
+                        + ". If the cluster was restored or imported, it may have inherited the alarm with its data."));
     }
 
     /**

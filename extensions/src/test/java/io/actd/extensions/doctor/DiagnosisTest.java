@@ -256,4 +256,12 @@ class DiagnosisTest {
                         0));
         expect();
     }
+
+    @Test
+    void corruptAlarmWithSeveralMembers_hashesAreComparedBeforeItIsDisarmed() {
+        status.addAlarmsBuilder().setAlarm(AlarmType.CORRUPT);
+        assertEquals(
+                List.of("actdctl endpoint hashkv --cluster"),
+                findings(true).getFirst().getCommandsList());
+    }
 }

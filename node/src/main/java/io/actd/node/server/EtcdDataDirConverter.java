@@ -162,8 +162,11 @@ final class EtcdDataDirConverter {
                 });
             }
             var applied = derived.finish(store);
+            store.alarmWarnings().forEach(log::warn);
             var incarnation = new Incarnation(data.hash().asLong(), System.currentTimeMillis(), Map.of());
-            WalTail.after(applied.index(), wal).inRecoveryTerm(environment.clock()).writeTo(environment, newWal, applied, incarnation);
+            WalTail.after(applied.index(), wal)
+                    .inRecoveryTerm(environment.clock())
+                    .writeTo(environment, newWal, applied, incarnation);
         }
         environment.failpoints().hit("convert-before-complete");
         disk.syncDirectory(part.resolve("snap"));

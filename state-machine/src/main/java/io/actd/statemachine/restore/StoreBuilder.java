@@ -1,19 +1,24 @@
 package io.actd.statemachine.restore;
 
-import io.actd.persistence.mvcc.RevisionRecords;
-import org.jspecify.annotations.Nullable;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.StorageEngine;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.protocol.api.AlarmType;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.ConsistentIndex;
+import io.actd.statemachine.alarm.AlarmTable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fills a new actd store record by record. The applied index is written last, and synced together with all earlier
@@ -55,6 +60,15 @@ public final class StoreBuilder implements AutoCloseable {
     /** Retains the last placeholder of {@code --bump-revision} that was added, if any. All members of a cluster must do the same. */
     public void retainPlaceholder() {
         if (placeholder != null) RevisionRecords.retainPlaceholder(placeholder, this::put);
+    }
+
+    /** Returns a warning for each type of alarm that is active in the store. */
+    public List<String> alarmWarnings() {
+        return AlarmTable.load(new BufferedBackend(flush(), new Failpoints())).active(AlarmType.NONE).stream()
+                .map(alarm -> "the data has the active alarm " + alarm.getAlarm() + ", which the new cluster inherits."
+                        + " It blocks writes; if its cause is gone, run \"actdctl alarm disarm\" after the start")
+                .distinct()
+                .toList();
     }
 
     /** Removes the records of a bucket whose keys match. */
