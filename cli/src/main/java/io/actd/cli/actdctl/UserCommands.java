@@ -72,6 +72,8 @@ final class UserCommands extends CommandGroup {
                     .setOptions(UserAddOptions.newBuilder().setNoPassword(noPassword));
             int colon = name.indexOf(':');
             if (noPassword) {
+                if (!newPassword.isEmpty())
+                    throw badArguments("--no-password and --new-user-password flags are mutually exclusive");
                 request.setName(name);
             } else if (!newPassword.isEmpty()) {
                 request.setName(name).setPassword(newPassword);

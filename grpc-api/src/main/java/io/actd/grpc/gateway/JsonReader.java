@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonEOFException;
+import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -97,6 +98,8 @@ final class JsonReader {
             var field = byName.get(in.currentName());
             var value = next();
             if (field == null) {
+                if (isStrict(message))
+                    throw invalid("proto: unknown field \"" + Ascii.truncate(in.currentName(), 64, "…") + "\"");
                 skip();
                 continue;
             }
@@ -152,6 +155,15 @@ final class JsonReader {
     private void set(Message.Builder message, FieldDescriptor field) throws IOException {
         var value = value(message, field);
         if (value != null) message.setField(field, value);
+        else if (isStrict(message)) throw invalidValue(field);
+    }
+
+    /** Unknown names are errors in requests about users and roles, where a misspelled "password" would set the empty one. */
+    private static boolean isStrict(Message.Builder message) {
+        var name = message.getDescriptorForType().getFullName();
+        return name.startsWith("etcdserverpb.AuthUser")
+                || name.startsWith("etcdserverpb.AuthRole")
+                || name.startsWith("authpb.");
     }
 
     /** Returns the value of a field, or null for an unknown enum name, which counts as absent. */

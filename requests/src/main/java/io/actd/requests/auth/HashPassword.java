@@ -7,6 +7,7 @@ import io.actd.protocol.api.AuthUserAddRequest;
 import io.actd.protocol.api.AuthUserChangePasswordRequest;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
+import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.auth.UserCommands;
 import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
@@ -14,33 +15,50 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Replaces the password of a command by its hash, so that only the hash is replicated (spec A-6, A-7). Only a caller who may send
  * the command can make the member compute one.
  *
+ * <p>It also rejects a credential that the command would ignore. The command cannot do that, because the entries of etcd and of older
+ * members must keep their effect.
+ *
+ * @param givenHash the caller's own hash in Base64, or empty
+ * @param noPassword whether the user has the option {@code no_password}
  * @param withHash returns the command for a hash in Base64
  */
-public record HashPassword(Message request, String password, Function<String, Operation> withHash)
+public record HashPassword(
+        Message request,
+        String password,
+        String givenHash,
+        Predicate<AuthState> noPassword,
+        Function<String, Operation> withHash)
         implements Procedure, DelegatingOperation {
     /** bcrypt would silently truncate longer passwords. */
     private static final int MAX_PASSWORD_BYTES = 72;
 
+    /** Returns the operation for a UserAdd. A request without any credential sets the empty password. */
     public static Operation userAdd(AuthUserAddRequest request) {
         Function<String, Operation> add = hash -> new UserCommands.Add(
                 request.toBuilder().clearPassword().setHashedPassword(hash).build());
-        return request.getOptions().getNoPassword()
-                ? add.apply("")
-                : new HashPassword(request, request.getPassword(), add);
+        var password = request.getPassword();
+        var givenHash = request.getHashedPassword();
+        boolean noPassword = request.getOptions().getNoPassword();
+        if (noPassword && password.isEmpty() && givenHash.isEmpty()) return add.apply("");
+        return new HashPassword(request, password, givenHash, auth -> noPassword, add);
     }
 
-    /** Returns the operation for a UserChangePassword. If the request has no password, its hashed password is used. */
+    /** Returns the operation for a UserChangePassword. After a request without any credential, no password matches. */
     public static Operation changePassword(AuthUserChangePasswordRequest request) {
         Function<String, Operation> change = hash -> new UserCommands.ChangePassword(
                 request.toBuilder().clearPassword().setHashedPassword(hash).build());
-        return request.getPassword().isEmpty()
-                ? change.apply(request.getHashedPassword())
-                : new HashPassword(request, request.getPassword(), change);
+        if (request.getPassword().isEmpty() && request.getHashedPassword().isEmpty()) return change.apply("");
+        Predicate<AuthState> noPassword = auth -> {
+            var user = auth.user(request.getName());
+            return user != null && user.getOptions().getNoPassword();
+        };
+        return new HashPassword(request, request.getPassword(), request.getHashedPassword(), noPassword, change);
     }
 
     @Override
@@ -50,11 +68,18 @@ public record HashPassword(Message request, String password, Function<String, Op
 
     @Override
     public Operation delegate() {
-        return withHash.apply("");
+        return withHash.apply(givenHash);
     }
 
     @Override
     public CompletionStage<Message> execute(Call call) {
+        var invalid = EtcdError.INVALID_REQUEST;
+        invalid.throwIf(
+                noPassword.test(call.member().state().auth()), "a user with no_password cannot have a password");
+        if (!givenHash.isEmpty()) {
+            invalid.throwIf(!password.isEmpty(), "password and hashedPassword exclude each other");
+            return call.execute(delegate(), Message.class);
+        }
         EtcdError.PASSWORD_TOO_LONG.throwIf(Utf8.encodedLength(password) > MAX_PASSWORD_BYTES);
         return call.processor().settings().passwords().hash(password, call).thenCompose(hash -> {
             var encoded = Base64.getEncoder().encodeToString(hash.getBytes(StandardCharsets.US_ASCII));
