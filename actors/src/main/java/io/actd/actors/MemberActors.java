@@ -28,11 +28,13 @@ import io.actd.actors.raft.RaftNode;
 import io.actd.actors.raft.RaftNodeDependencies;
 import io.actd.actors.snapshot.SnapshotDependencies;
 import io.actd.actors.snapshot.SnapshotReceiver;
+import io.actd.actors.snapshot.SnapshotRoom;
 import io.actd.actors.snapshot.SnapshotSettings;
 import io.actd.actors.supervision.Supervision;
 import io.actd.actors.wal.WalReader;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchSettings;
+import io.actd.persistence.environment.DiskSpace;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.raft.RaftConfig;
 import io.actd.statemachine.cluster.ConfChanges;
@@ -121,6 +123,7 @@ final class MemberActors {
                 peers,
                 files.state(),
                 files.stores(),
+                new SnapshotRoom(() -> DiskSpace.of(environment.disk(), config.dataDir(), config.diskReserveBytes())),
                 environment,
                 SnapshotSettings.of(dependencies.storage().snapshotChunkBytes()),
                 metrics.snapshots());
@@ -160,7 +163,8 @@ final class MemberActors {
                 queries,
                 peerList::introduce,
                 startMembershipController()));
-        var spaceMonitor = SpaceMonitor.create(facade, config, environment.disk(), facade::onSpaceChecked);
+        var storage = new SpaceMonitor.Storage(environment.disk(), files.wal(), flusher, snapshots.room());
+        var spaceMonitor = SpaceMonitor.create(facade, config, storage, facade::onSpaceChecked);
         context.spawn(
                 Supervision.supervise(spaceMonitor, environment.failpoints(), SpaceMonitor.ON_FAILURE),
                 "space-monitor",

@@ -163,7 +163,7 @@ final class MemberFacade implements MemberApi {
 
     void onSpaceChecked(@Nullable SpaceShortage found) {
         shortage = found;
-        if (isReplica() && serviceError() != null) outOfServiceListeners.forEach(Runnable::run);
+        if (found != null || (isReplica() && serviceError() != null)) outOfServiceListeners.forEach(Runnable::run);
     }
 
     @Override

@@ -41,7 +41,8 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
             MemberConfig config, MemberDependencies dependencies, Executor background, ResponseHeaders headers) {
         var environment = dependencies.environment();
         var options = new WalOptions(
-                dependencies.storage().walSegmentBytes(), config.maxWals(), dependencies.metrics(), background);
+                        dependencies.storage().walSegmentBytes(), config.maxWals(), dependencies.metrics(), background)
+                .forVolume(environment.disk().totalBytes(config.walDir()));
         var disk = environment.disk();
         var snapDir = config.dataDir().resolve("member").resolve("snap");
         try {

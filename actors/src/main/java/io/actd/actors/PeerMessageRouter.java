@@ -96,8 +96,8 @@ final class PeerMessageRouter implements PeerListener {
     }
 
     /**
-     * A replica that cannot take more entries ignores heartbeats too, so that the leader neither sends nor retains entries
-     * for it. It still votes, because it may have been promoted.
+     * A member that cannot take more entries ignores heartbeats too, so that the leader neither sends nor retains entries
+     * for it. It still votes, but cannot win an election.
      */
     private boolean accepts(Message message) {
         var shortage = member.shortage();

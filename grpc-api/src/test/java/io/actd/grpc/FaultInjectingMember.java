@@ -226,7 +226,7 @@ final class FaultInjectingMember implements MemberApi {
 
     /** Behaves like a replica that has run out of space. */
     void runOutOfSpace() {
-        shortage = new SpaceShortage("its disk is full", true);
+        shortage = new SpaceShortage("its disk is full", 0, true);
         outOfService.run();
     }
 

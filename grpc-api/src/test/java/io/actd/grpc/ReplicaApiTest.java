@@ -92,11 +92,11 @@ class ReplicaApiTest {
     void outOfSpace_endsIdleStreamsAndIsLiveButNotReady() throws Exception {
         var events = watch();
         replica.runOutOfSpace();
-        var error = EtcdError.REPLICA_NO_SPACE.text();
+        var error = EtcdError.MEMBER_NO_SPACE.text();
         assertEquals("UNAVAILABLE " + error, events.status());
         assertEquals("UNAVAILABLE " + error, errorOf(() -> calls.get("k")));
         assertEquals(List.of(error), status().getErrorsList());
-        assertTrue(get("/readyz").body().contains("[-]replica_space failed: its disk is full"));
+        assertTrue(get("/readyz").body().contains("[-]space failed: its disk is full"));
         assertEquals(503, get("/health").statusCode());
         assertEquals(200, get("/livez").statusCode());
     }

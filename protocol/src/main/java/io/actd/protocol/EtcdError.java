@@ -96,8 +96,8 @@ public enum EtcdError {
     RECORD_LOST(160, 15, "actd: a value is damaged, and no member has an intact copy"),
     /** Only in actd: the member has freed its key index to load another. Clients try another member. */
     INSTALLING_SNAPSHOT(154, 14, "actd: this member is installing a snapshot: use another member"),
-    /** Only in actd: a replica raises no alarm. Clients try another member. */
-    REPLICA_NO_SPACE(149, 14, "actd: this replica is out of space: use another member"),
+    /** Only in actd: the cluster continues without this member. Clients try another member. */
+    MEMBER_NO_SPACE(149, 14, "actd: this member is out of space: use another member"),
     /** Only in actd. */
     NO_REPORT(153, 14, "actd: that member is unreachable, or runs an older release"),
     /** Only in actd, where the request has certainly taken effect. Clients do not retry its code. */

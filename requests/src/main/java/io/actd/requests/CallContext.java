@@ -320,12 +320,12 @@ public abstract sealed class CallContext implements Requester permits Call {
         return policy.idempotence() != Operation.Idempotence.READ_ONLY;
     }
 
-    /** Returns the error if the member is out of service for this call. An operator can still administer a full replica. */
+    /** Returns the error if the member is out of service for this call. An operator can still administer a full member. */
     @Nullable
     EtcdError serviceError() {
         if (policy.priority() == Priority.STATUS) return null;
         var error = member().serviceError();
-        return error == EtcdError.REPLICA_NO_SPACE && root.policy.priority() == Priority.ADMIN ? null : error;
+        return error == EtcdError.MEMBER_NO_SPACE && root.policy.priority() == Priority.ADMIN ? null : error;
     }
 
     /** Returns whether the client has sent a request ID, and this is its command, for which the ID counts. */

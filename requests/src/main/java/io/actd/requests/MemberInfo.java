@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param storeId the identity hash of the store, which a snapshot replaces
  * @param leaderTerm the term in which this member leads; 0 if it does not
- * @param shortage null unless it is a replica that has run out of space
+ * @param shortage null unless it is out of service for lack of space
  * @param notReadyReason see {@link ReadApi#notReadyReason}
  * @param clusterVersion such as {@code 3.7.0}; null until it is decided, as is {@code storageVersion}
  */

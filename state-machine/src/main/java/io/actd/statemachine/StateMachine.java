@@ -167,7 +167,11 @@ public final class StateMachine implements AutoCloseable {
         synchronized (this) {
             if (store().indexBytes() > environment.memory().of(REPLACED_INDEX).limitBytes()) store().releaseIndex();
         }
-        return new LoadedStore(AppliedState.load(other, environment, options, headers));
+        var loaded = AppliedState.load(other, environment, options, headers);
+        // A resumed transfer leaves garbage, for which the first write through this member would raise NOSPACE.
+        boolean nearQuota = options.quotaBytes() > 0 && other.sizeBytes() > options.quotaBytes() / 10 * 9;
+        if (nearQuota && loaded.store.isFragmented(true)) loaded.store.defragment(true, nanos -> {});
+        return new LoadedStore(loaded);
     }
 
     /** Returns whether the current store has no key index any more. It cannot be read or applied to until a newer one is installed. */

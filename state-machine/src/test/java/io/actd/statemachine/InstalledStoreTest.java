@@ -1,13 +1,18 @@
 package io.actd.statemachine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.mvcc.HistoryResult;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.RangeResult;
@@ -34,6 +39,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A member that installs a snapshot ends up equal to the sender, whatever its earlier state (§7). */
 class InstalledStoreTest {
@@ -198,6 +204,28 @@ class InstalledStoreTest {
             var ahead = leader.behind(environment, leader.log.size());
             var loaded = received(ahead, snapshot);
             assertThrows(Invariant.ViolationError.class, () -> ahead.install(loaded));
+        }
+    }
+
+    @Test
+    void garbageOfResumedTransferExceedsQuota_isFreedBeforeTheInstallation(@TempDir Path directory) {
+        var real = new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
+        var received = BackendFactory.NATIVE.open(directory, real);
+        var revision = new byte[17];
+        revision[7] = 1;
+        revision[8] = '_';
+        var kept = new WriteBatch();
+        kept.put(Bucket.KEY, revision, new byte[8 << 20]);
+        received.write(kept, true);
+        var compacted = new WriteBatch();
+        compacted.delete(Bucket.KEY, revision);
+        received.write(compacted, true);
+
+        var options = new StateMachine.Options(6 << 20, 2, 1, StateMachineFixture.OPTIONS.version(), List.of());
+        var empty = new BufferedBackend(new MemoryBackend(), real.failpoints());
+        try (var state = StateMachine.open(empty, real, options, StateMachineFixture.HEADERS);
+                var loaded = state.load(new BufferedBackend(received, real.failpoints()))) {
+            assertFalse(received.sizeBytes() > options.quotaBytes(), loaded::toString);
         }
     }
 }

@@ -31,7 +31,7 @@ public interface ReadApi {
         return isLearner() && !state().members().rules().hasReplicas();
     }
 
-    /** Null unless this member is a replica that has run out of space. */
+    /** Null unless this member is out of service for lack of space. */
     default @Nullable SpaceShortage shortage() {
         return null;
     }
@@ -45,10 +45,10 @@ public interface ReadApi {
     default @Nullable EtcdError serviceError() {
         if (state().isCorrupt() || state().awaitsRepair()) return EtcdError.STORE_CORRUPT;
         if (state().awaitsInstall()) return EtcdError.INSTALLING_SNAPSHOT;
-        return shortage() == null ? null : EtcdError.REPLICA_NO_SPACE;
+        return shortage() == null ? null : EtcdError.MEMBER_NO_SPACE;
     }
 
-    /** Runs {@code listener}, which must not block, periodically while this member is a replica with a {@link #serviceError}. */
+    /** Runs {@code listener}, which must not block, periodically while this member has a {@link #shortage}, or is a replica with a {@link #serviceError}. */
     default void whileOutOfService(Runnable listener) {}
 
     /** The executor for blocking reads, such as hashes and MVCC history. */

@@ -10,6 +10,8 @@ public enum TransferReason {
     PLACEMENT,
     /** The leader's disk does not complete a write. */
     STALLED_DISK,
+    /** The leader's disk is nearly full. */
+    FULL_DISK,
     /** The leader's store is corrupt. */
     CORRUPT_STORE,
     /** The leader does not hear from a majority. */

@@ -59,6 +59,9 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     /** The applier has switched to the store in directory {@code name}: closes and deletes the previous one. */
     public record Replaced(StateMachine.LoadedStore previous, String name) implements Command {}
 
+    /** The disk is running low: frees the garbage that would otherwise be cheaper to keep. */
+    public record FreeGarbage() implements Command {}
+
     private record RemoveBatch() implements Command {}
 
     private record SaveCheckpoint() implements Command {}
@@ -122,6 +125,12 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         this.pacing = pacing;
         this.clock = clock;
         this.metrics = metrics;
+        startMaintenance();
+    }
+
+    /** Takes up the work that an opened or installed store has left. */
+    private void startMaintenance() {
+        lowestOverheadBytes = 0;
         scheduleCheckpoint();
         // An interrupted compaction resumes after a restart (spec FM-66).
         beginCompaction();
@@ -163,6 +172,9 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
                 releaseFlushed();
             }
             case Replaced replaced -> onReplaced(replaced);
+            case FreeGarbage free -> {
+                if (run == null && state.store().isFragmented(true)) defragment(true);
+            }
             case Defragmented done -> onDefragmented(done.failure());
             case RemoveBatch next -> onRemoveBatch();
             case SaveCheckpoint next -> onSaveCheckpoint();
@@ -232,7 +244,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         unanswered = null;
         scheduleCheckpoint();
         releaseFlushed();
-        beginCompaction();
+        startMaintenance();
     }
 
     private void remove(StateMachine.LoadedStore previous, String name, Logger log) {
@@ -334,8 +346,9 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
 
     private void onDefragmented(@Nullable Throwable failure) {
         defragmenting = false;
-        if (failure == null) defragmentIfNeeded();
-        else if (!(failure instanceof BackendClosedException || failure.getCause() instanceof BackendClosedException))
+        if (failure != null
+                && !(failure instanceof BackendClosedException || failure.getCause() instanceof BackendClosedException))
             getContext().getLog().warn("failed to defragment after compaction", failure);
+        defragmentIfNeeded(); // also after a failure, because the store may have been replaced
     }
 }

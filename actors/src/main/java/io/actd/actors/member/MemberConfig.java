@@ -24,7 +24,7 @@ import java.util.List;
  * @param snapshotCount applied entries between two snapshots
  * @param catchupEntries entries retained for slow followers
  * @param quotaBytes the effective space quota; 0 or less for none
- * @param diskReserveBytes free space on the disks of the store and the WAL below which this member raises NOSPACE;
+ * @param diskReserveBytes free space on the disks of the store and the WAL below which this member is short of space;
  *     0 for none
  * @param maxRequestBytes size of the largest replicated command
  * @param watchProgressInterval interval of progress notifications (spec W-21)

@@ -13,6 +13,7 @@ public record SnapshotDependencies(
         PeerTransport peers,
         StateMachine state,
         StoreDirectories stores,
+        SnapshotRoom room,
         Environment environment,
         SnapshotSettings settings,
         SnapshotMetrics metrics) {}

@@ -7,6 +7,7 @@ import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.ProgressReporter;
+import io.actd.protocol.ByteSizes;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.snapshot.CorruptSnapshotException;
 import io.actd.statemachine.snapshot.SnapshotRestorer;
@@ -32,6 +33,8 @@ import org.slf4j.event.Level;
  * transfer replaces it (D18). Failures: if a transfer is interrupted, its store is kept and the next transfer resumes in
  * it. If the data is corrupt or cannot be written, the sender is notified and the store is deleted. If this actor fails,
  * the member stops. Runs on the blocking dispatcher.
+ *
+ * <p>A snapshot never uses the disk's reserve. If it does not fit, the receiver rejects it, and repeats the rejection until there is room.
  */
 public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotReceiver.Command> {
     /** The messages of the receiver. */
@@ -44,6 +47,9 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     public record Open(SnapshotMetadata metadata, ActorRef<OpenResponse> replyTo) implements Command {}
 
     private record Tick() implements Command {}
+
+    /** Checks again whether the snapshot of this rejected chunk fits. */
+    private record CheckRoom(SnapshotChunk chunk) implements Command {}
 
     /** The response to {@link Open}. */
     public sealed interface OpenResponse {
@@ -71,11 +77,15 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     /** A completely received, durable snapshot. Its backend stays open, since it is likely to be installed soon. */
     private record CompleteSnapshot(SnapshotMetadata metadata, Backend backend) {}
 
+    private final TimerScheduler<Command> timers;
     private final SnapshotDependencies dependencies;
     /**
      * The highest transfer id of each sender; transfers with lower ids are obsolete. Cleared after the idle timeout.
      */
     private final Map<Long, Long> lastTransferIds = new HashMap<>();
+
+    /** How much a received store has taken beyond the size that its sender announced, when it filled the disk. */
+    private long overheadBytes;
 
     private long lastChunkNanos;
     private @Nullable IncomingSnapshot current;
@@ -94,6 +104,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
             ActorContext<Command> context, TimerScheduler<Command> timers, SnapshotDependencies dependencies) {
         super(context);
         context.setLoggerName(SnapshotReceiver.class); // otherwise Pekko names the logger after the timer
+        this.timers = timers;
         this.dependencies = dependencies;
         this.lastChunkNanos = now();
         timers.startTimerWithFixedDelay(
@@ -112,6 +123,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
             case Chunk(SnapshotChunk chunk) -> onChunk(chunk);
             case Open open -> onOpen(open);
             case Tick tick -> onTick();
+            case CheckRoom(SnapshotChunk chunk) -> onCheckRoom(chunk);
         }
         return this;
     }
@@ -159,6 +171,13 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         interrupt();
         closeComplete();
         lastTransferIds.put(first.from(), first.transferId());
+        // A compaction may have turned all of an interrupted transfer into garbage.
+        if (!fits(first)) deletePendingUpTo(Long.MAX_VALUE);
+        if (!fits(first)) {
+            awaitRoom(first);
+            return;
+        }
+        dependencies.room().awaitedBytes = 0;
         dependencies.metrics().onReceiveStarted(first.from());
         var metadata = first.metadata();
         SnapshotRestorer restorer;
@@ -184,6 +203,15 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
 
     private void accept(IncomingSnapshot transfer, SnapshotChunk arrived) {
         lastChunkNanos = now();
+        long spareBytes = dependencies.room().measure().spareBytes();
+        if (spareBytes < 0) {
+            interrupt();
+            deletePendingUpTo(Long.MAX_VALUE);
+            long freedBytes = dependencies.room().measure().spareBytes() - spareBytes;
+            overheadBytes = Math.max(0, freedBytes - arrived.totalBytes());
+            awaitRoom(arrived);
+            return;
+        }
         long ahead = arrived.seq() - nextSeq;
         if (ahead >= 0 && ahead < dependencies.settings().windowChunks()) waiting.put(arrived.seq(), arrived);
         for (var chunk = waiting.remove(nextSeq); chunk != null; chunk = waiting.remove(nextSeq)) {
@@ -209,6 +237,31 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
             }
         }
         acknowledge(arrived, nextSeq, false);
+    }
+
+    private boolean fits(SnapshotChunk chunk) {
+        return dependencies.room().measure().missingFor(chunk.totalBytes() + overheadBytes) == 0;
+    }
+
+    private void awaitRoom(SnapshotChunk chunk) {
+        lastChunkNanos = now();
+        dependencies.room().awaitedBytes = chunk.totalBytes() + overheadBytes;
+        reject(chunk, "the receiver needs " + ByteSizes.text(dependencies.room().missingBytes()) + " more disk space");
+        timers.startTimerWithFixedDelay(
+                CheckRoom.class,
+                new CheckRoom(chunk),
+                dependencies.settings().resendAfter().dividedBy(4));
+    }
+
+    /** After two idle timeouts the leader may offer another snapshot, because its store may have shrunk. */
+    private void onCheckRoom(SnapshotChunk chunk) {
+        if (dependencies.room().missingBytes() == 0 || isAvailable(chunk.metadata())) {
+            dependencies.room().awaitedBytes = 0;
+            timers.cancel(CheckRoom.class);
+        } else if (now() - lastChunkNanos
+                < 2 * dependencies.settings().idleTimeout().toNanos()) {
+            sendAck(chunk, 0, false, "the receiver needs more disk space");
+        }
     }
 
     private void finish(IncomingSnapshot transfer) {
@@ -283,7 +336,10 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         if (opened != null && isApplied(opened.metadata())) opened = null;
         if (complete != null && isApplied(complete.metadata())) closeComplete();
         if (current == null && complete == null)
-            deletePendingUpTo(dependencies.state().appliedIndex());
+            deletePendingUpTo(
+                    dependencies.room().measure().spareBytes() < 0
+                            ? Long.MAX_VALUE
+                            : dependencies.state().appliedIndex());
         if (now() - lastChunkNanos > dependencies.settings().idleTimeout().toNanos()) {
             // No delayed chunk can arrive by now, and a leader whose clock was set back must eventually be accepted
             // again.

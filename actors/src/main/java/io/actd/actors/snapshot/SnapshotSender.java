@@ -138,7 +138,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     public Behavior<Command> onMessage(Command command) {
         return switch (command) {
             case BackoffElapsed elapsed -> reportAndStop(false);
-            case Acknowledged(SnapshotAck ack) -> failed ? this : onAcknowledged(ack);
+            case Acknowledged(SnapshotAck ack) -> onAcknowledged(ack);
             case Tick tick -> failed ? this : onTick();
             case ResumeReading resume -> failed ? this : fillWindow();
         };
@@ -192,6 +192,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
 
     private Behavior<Command> onAcknowledged(SnapshotAck ack) {
         if (ack.transferId() != transferId) return this;
+        if (failed) return ack.failure().isEmpty() ? this : backOff();
         if (!ack.failure().isEmpty()) return fail(ack.failure());
         if (ack.complete()) {
             log("sent database snapshot", ""); // spec OP-89
@@ -227,6 +228,11 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         inFlight.clear();
         lost.clear();
         encoder.close();
+        return backOff();
+    }
+
+    /** A receiver without room postpones the next transfer by repeating its rejection. */
+    private Behavior<Command> backOff() {
         timers.startSingleTimer(new BackoffElapsed(), settings.resendAfter());
         return this;
     }

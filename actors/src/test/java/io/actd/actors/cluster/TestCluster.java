@@ -240,6 +240,7 @@ public final class TestCluster implements AutoCloseable {
                 .snapshotCount(1000)
                 .catchupEntries(500)
                 .quotaBytes(0)
+                .diskReserveBytes(256 << 20)
                 .leaseCheckpointInterval(leaseCheckpointInterval)
                 .autoCompaction(new MemberConfig.AutoCompaction.Revisions(KEPT_REVISIONS))
                 .reconfiguration(reconfiguration)

@@ -100,6 +100,8 @@ public final class TestMember {
     /** The metrics that it reports; kept across restarts. */
     final RecordedMetrics metrics = new RecordedMetrics();
 
+    final LimitedDisk volume = new LimitedDisk();
+
     /** Takes effect at the next start. */
     MemberExtensions extensions = MemberExtensions.NONE;
 
@@ -160,8 +162,7 @@ public final class TestMember {
     }
 
     private Environment environment() {
-        return new Environment(
-                clock, new SystemDisk(), new SplittableRandom(id), failpoints, MemoryBudgets.ofHeap(HEAP_BYTES));
+        return new Environment(clock, volume, new SplittableRandom(id), failpoints, MemoryBudgets.ofHeap(HEAP_BYTES));
     }
 
     private ActorSystem<Member.Command> system() {

@@ -16,6 +16,7 @@ import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.DiskSpace;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.testkit.MemoryBackend;
@@ -39,6 +40,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -89,6 +91,11 @@ final class SnapshotTransferFixture implements AutoCloseable {
     final StoreDirectories stores = new StoreDirectories(new MemoryBackends(), environment, SNAP);
     final StateMachine leader = state(new MemoryBackend());
     final StateMachine follower;
+
+    /** The follower's free space above its reserve. */
+    volatile LongSupplier spareBytes = () -> Long.MAX_VALUE;
+
+    final SnapshotRoom room = new SnapshotRoom(() -> new DiskSpace(SNAP, spareBytes.getAsLong(), 0));
     /** The calls to the metrics, in order, without durations. */
     final List<String> reported = new CopyOnWriteArrayList<>();
 
@@ -154,7 +161,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
     private Behavior<Owner> owner() {
         var identity = new PeerIdentity(9, LEADER);
         var source = new SnapshotDependencies(
-                identity, new FaultyTransport(), leader, stores, environment, settings, metrics);
+                identity, new FaultyTransport(), leader, stores, room, environment, settings, metrics);
         return Behaviors.setup(context -> {
             var senders = new SnapshotSenders<Owner>(context, source, Owner.FromSender::new);
             return Behaviors.receive(Owner.class)
@@ -180,6 +187,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
                 new FaultyTransport(),
                 follower,
                 stores,
+                room,
                 environment,
                 settings,
                 metrics));

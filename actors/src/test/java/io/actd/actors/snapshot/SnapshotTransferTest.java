@@ -286,4 +286,24 @@ class SnapshotTransferTest {
             });
         }
     }
+
+    @Test
+    void storeOutgrowsItsAnnouncedSize_isDeletedAndWaitsForTheRoomThatItTook() throws IOException {
+        try (var fixture = new SnapshotTransferFixture()) {
+            var metadata = fixture.write(100);
+            fixture.spareBytes = () -> fixture.directories().size() > 1 ? -500 : 1_000_000;
+            fixture.begin();
+            fixture.finished.awaitAssert(Duration.ofSeconds(60), () -> {
+                assertEquals(500, fixture.room.missingBytes());
+                return null;
+            });
+            assertEquals(List.of("db"), fixture.directories());
+
+            fixture.spareBytes = () -> 2_000_000;
+            assertFalse(fixture.awaitFinished().delivered());
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
+            fixture.assertInstalls(metadata);
+        }
+    }
 }

@@ -155,11 +155,11 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
 
     private void disk(Resources resources) {
         long reserve = resources.getDiskReserveBytes();
-        if (!resources.hasDiskFreeBytes() || resources.getDiskFreeBytes() >= Math.max(MIN_FREE_BYTES, 2 * reserve))
-            return;
+        if (!resources.hasDiskFreeBytes()
+                || resources.getDiskFreeBytes() >= (reserve > 0 ? 2 * reserve : MIN_FREE_BYTES)) return;
         cluster.withCompaction(found.add("disk-full", "The disk of " + name() + " is nearly full")
                 .setEvidence(ByteSizes.text(resources.getDiskFreeBytes()) + " are free"
-                        + (reserve > 0 ? ", and writes stop at " + ByteSizes.text(reserve) + "." : "."))
+                        + (reserve > 0 ? ", and it stops accepting writes at " + ByteSizes.text(reserve) + "." : "."))
                 .setAdvice("Enlarge the volume or delete other files."));
     }
 

@@ -104,6 +104,7 @@ final class ElectionRecorder {
             case SHUTDOWN -> "it was shutting down";
             case PLACEMENT -> "managed membership chose another leader";
             case STALLED_DISK -> "its disk had stalled";
+            case FULL_DISK -> "its disk was nearly full";
             case CORRUPT_STORE -> "its store was corrupt";
             case LOST_QUORUM -> "it had lost its quorum";
         };
@@ -112,7 +113,7 @@ final class ElectionRecorder {
     private static boolean isFailure(TransferReason reason) {
         return switch (reason) {
             case REQUESTED, SHUTDOWN, PLACEMENT -> false;
-            case STALLED_DISK, CORRUPT_STORE, LOST_QUORUM -> true;
+            case STALLED_DISK, FULL_DISK, CORRUPT_STORE, LOST_QUORUM -> true;
         };
     }
 

@@ -16,6 +16,7 @@ import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSna
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -148,7 +149,6 @@ final class Sampler {
                 .setStateBytes(heap.usedBytes())
                 .setStateLimitBytes(heap.limitBytes())
                 .setMaxHeapBytes(Runtime.getRuntime().maxMemory())
-                .setDiskReserveBytes(SpaceMonitor.reserveBytes(config))
                 .setPendingFsyncMillis(node.pendingFsyncMillis())
                 .setOldRecords(store.recordCount() - store.keyCount())
                 .setDamagedRecords(store.damage().recordCount())
@@ -161,7 +161,8 @@ final class Sampler {
         try {
             var disk = environment.disk();
             resources.setDiskFreeBytes(Math.min(disk.usableBytes(config.dataDir()), disk.usableBytes(config.walDir())));
-        } catch (IOException e) {
+            resources.setDiskReserveBytes(SpaceMonitor.fullerDisk(disk, config).reserveBytes());
+        } catch (IOException | UncheckedIOException e) {
             log.debug("cannot determine the free disk space", e);
         }
         return resources.build();

@@ -99,7 +99,7 @@ class ReplicaTest {
             replica.api().whileOutOfService(() -> notified.complete(true));
             fillHeap(replica, 110);
             awaitResult(notified);
-            assertEquals(EtcdError.REPLICA_NO_SPACE, replica.api().serviceError());
+            assertEquals(EtcdError.MEMBER_NO_SPACE, replica.api().serviceError());
             ok(leader.put("k", "1"));
             assertEquals("1", replica.valueOf("k"));
 

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * OP-72). With {@code serializable=true} it is a liveness probe, which passes without a leader and therefore without client ports.
  *
  * <p>{@code /livez} and {@code /readyz} run all their checks, even if one fails, or a single one (spec OP-73). Without a leader
- * {@code /readyz} takes as long as a linearizable read may wait (spec OP-74). While a client port is closed or a replica is out of space,
+ * {@code /readyz} takes as long as a linearizable read may wait (spec OP-74). While a client port is closed or the member is out of space,
  * every path under {@code /readyz} fails, whichever checks it includes.
  */
 record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSupplier serving) {
@@ -91,7 +91,7 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
             if (!excluded.contains(type.name())) return completedFuture("ALARM " + type.name());
         }
         if (!serializable && !info.hasLeader()) return completedFuture("RAFT NO LEADER");
-        if (!serializable && info.shortage() != null) return completedFuture(EtcdError.REPLICA_NO_SPACE.text());
+        if (!serializable && info.shortage() != null) return completedFuture(EtcdError.MEMBER_NO_SPACE.text());
         return read(serializable).thenApply(error -> {
             if (!error.isEmpty()) return "RANGE ERROR:" + error;
             return serializable || serving.getAsBoolean() ? "" : NOT_SERVING;
@@ -138,7 +138,7 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         if (!path.endsWith(MEMBERSHIP)) errors.remove(MEMBERSHIP, "");
         var shortage = processor.info().shortage();
         if (type.equals("readyz") && !serving.getAsBoolean()) errors.put("client_listeners", NOT_SERVING);
-        if (type.equals("readyz") && shortage != null) errors.put("replica_space", shortage.reason());
+        if (type.equals("readyz") && shortage != null) errors.put("space", shortage.reason());
         var lines = new StringBuilder();
         errors.forEach((name, error) ->
                 lines.append(error.isEmpty() ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + error + "\n"));

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("soak")
 class DiskNearlyFullIT {
     /** Less than the reserve, but more than LevelDB needs. */
-    private static final int NEARLY_FULL = 200;
+    private static final int NEARLY_FULL = 160;
 
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
@@ -22,11 +22,15 @@ class DiskNearlyFullIT {
     // track record D20; spec MT-7
     @ParameterizedTest
     @EnumSource
-    void followerDiskNearlyFull_rejectsWritesUntilAlarmIsDisarmed(SmallDiskContent what) {
+    void disksNearlyFull_rejectsWritesOnlyWhileAMajorityIsShort(SmallDiskContent what) {
         Load load = cluster.onDisksOf(768, what).start(3).lightLoad(Duration.ZERO);
         for (int i = 0; i < FaultCluster.times(1); i++) {
             ClusterMember full = cluster.followers().get(i % 2);
+            ClusterMember second = cluster.leader();
             full.fillDisk(NEARLY_FULL);
+            load.awaitWrites(200);
+            second.fillDisk(NEARLY_FULL);
+            cluster.awaitNoSpaceAlarm(second);
             cluster.awaitNoSpaceAlarm(full);
             for (ClusterMember member : cluster.members()) {
                 try (DiskSpaceClient client = new DiskSpaceClient(member)) {
@@ -34,8 +38,9 @@ class DiskNearlyFullIT {
                     client.assertReadable();
                 }
             }
+            second.freeDisk();
+            load.awaitWrites(200);
             full.freeDisk();
-            cluster.disarm(full);
             load.awaitWrites(200);
         }
     }

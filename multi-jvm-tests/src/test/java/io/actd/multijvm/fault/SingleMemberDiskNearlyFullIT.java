@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("soak")
 class SingleMemberDiskNearlyFullIT {
     /** Less than the reserve, but more than LevelDB needs. */
-    private static final int NEARLY_FULL = 200;
+    private static final int NEARLY_FULL = 160;
 
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();

@@ -24,7 +24,7 @@ class WalDiskFullIT {
         full.stop();
         full.fillDisk(1);
         full.restart();
-        load.sendBurst(15, 600, 128 << 10); // more than its segment of 64 MiB can hold
+        load.sendBurst(15, 600, 128 << 10); // more than its segment can hold
         full.awaitExitOnFullDisk();
         load.awaitWrites(300);
         full.freeDisk();

@@ -59,7 +59,7 @@ final class MemberGauges {
     private void registerMembershipGauges() {
         registerGauge(
                 "actd_out_of_service",
-                "Whether this member rejects clients because it is corrupt, installs a large snapshot, or is a replica without space.",
+                "Whether this member rejects clients because it is corrupt, installs a large snapshot, or is out of space.",
                 m -> m.serviceError() == null ? 0 : 1);
         registerGauge(
                 "actd_store_damaged_records",

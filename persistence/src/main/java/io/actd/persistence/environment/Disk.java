@@ -43,6 +43,11 @@ public interface Disk {
      */
     long usableBytes(Path directory) throws IOException;
 
+    /** Returns the size of the volume that has this path or would have it, or {@link Long#MAX_VALUE} if it is unknown. */
+    default long totalBytes(Path path) {
+        return Long.MAX_VALUE;
+    }
+
     /** Makes names created, renamed or deleted in this directory durable. */
     void syncDirectory(Path directory) throws IOException;
 

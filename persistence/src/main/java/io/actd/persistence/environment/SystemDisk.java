@@ -74,6 +74,14 @@ public final class SystemDisk implements Disk {
         }
     }
 
+    @Override
+    public long totalBytes(Path path) {
+        var parent = path.toAbsolutePath().getParent();
+        if (parent != null && !Files.exists(path)) return totalBytes(parent);
+        long bytes = path.toFile().getTotalSpace();
+        return bytes > 0 ? bytes : Long.MAX_VALUE;
+    }
+
     /** Avoids {@link java.nio.file.FileStore}, which reads the mount table on every call. */
     @Override
     public long usableBytes(Path directory) throws IOException {

@@ -586,6 +586,7 @@ public final class MvccStore {
     public void defragment(boolean thorough, LongConsumer pause) {
         synchronized (defragmentLock) {
             reclaimedBytes = removedBytes.get();
+            toleratedBytes = 0; // so that a defragmentation that fails is not repeated at once
             reclaimInChunks(thorough, pause);
         }
     }

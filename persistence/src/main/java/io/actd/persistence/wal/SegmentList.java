@@ -33,6 +33,9 @@ final class SegmentList implements Closeable {
 
     private final Deque<Segment> locked;
     private List<Segment> all;
+
+    /** The sequence number of the first segment that a restart needs. */
+    private long needed;
     /** This many segments stay locked although they are not needed. */
     volatile int retained;
 
@@ -66,20 +69,29 @@ final class SegmentList implements Closeable {
      * from {@code keepFrom} on are retained as long as there is enough disk space.
      */
     void release(long index, long keepFrom) throws IOException {
-        long needed = sequenceOf(index);
+        needed = sequenceOf(index);
         long first = needed;
         if (keepFrom < index) {
             long usableBytes = disk.usableBytes(tail().path().resolveSibling("."));
             long retainableBytes = retainableBytes(snapshotBytes.getAsLong(), usableBytes);
             first = Math.max(sequenceOf(keepFrom), needed - retainableBytes / options.segmentBytes());
         }
-        while (locked.size() > retained && locked.getFirst().name().sequence() < first) {
-            var segment = locked.removeFirst();
-            segment.file().close();
-            released.addLast(segment.path());
-            all = List.copyOf(locked);
-        }
+        while (locked.size() > retained && locked.getFirst().name().sequence() < first) releaseFirst();
         purge();
+    }
+
+    private void releaseFirst() throws IOException {
+        var segment = locked.removeFirst();
+        segment.file().close();
+        released.addLast(segment.path());
+        all = List.copyOf(locked);
+    }
+
+    /** Leaves the oldest segment to {@link #deletePurged}, unless a restart needs it. Returns whether it has. */
+    boolean purgeOldest() throws IOException {
+        if (options.maxWals() == 0) return false;
+        if (released.isEmpty() && locked.getFirst().name().sequence() < needed) releaseFirst();
+        return !released.isEmpty() && purged.add(released.removeFirst());
     }
 
     /** Once a peer lacks more of the log than a snapshot would take, sending another snapshot is cheaper. */
@@ -103,7 +115,7 @@ final class SegmentList implements Closeable {
     }
 
     /** Deletes strictly the oldest first, because a WAL with a gap does not open. The next purge retries after a failure. */
-    private synchronized void deletePurged() {
+    synchronized void deletePurged() {
         for (Path path; (path = purged.peek()) != null; purged.remove()) {
             failpoints.hit("wal-before-purge");
             try (var file = disk.open(path)) {

@@ -204,6 +204,24 @@ public final class Wal implements AutoCloseable {
         usable = true;
     }
 
+    /**
+     * Deletes the oldest segment, even if it is retained for a peer or a backup. Thread-safe.
+     *
+     * @return false if a restart needs that segment, or {@link WalOptions#maxWals} keeps all segments
+     */
+    public boolean deleteOldestSegment() {
+        synchronized (this) {
+            try {
+                if (!usable || !segments.purgeOldest()) return false;
+            } catch (IOException e) {
+                throw new WalWriteException("close a segment in", directory, e);
+            }
+            extent = new Extent(segments.all(), extent.endBytes());
+        }
+        segments.deletePurged();
+        return true;
+    }
+
     /** Makes the last commit index durable and unlocks the files. Idempotent. */
     @Override
     public synchronized void close() {

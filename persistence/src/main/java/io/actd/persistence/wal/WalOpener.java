@@ -142,7 +142,9 @@ final class WalOpener {
 
     private static boolean hasPreallocatedSize(Segment segment, WalOptions options) throws IOException {
         long size = segment.file().size();
-        return size == options.firstSegmentBytes() || size == options.segmentBytes();
+        return size == options.firstSegmentBytes()
+                || size == options.segmentBytes()
+                || size == WalOptions.DEFAULTS.segmentBytes();
     }
 
     /**

@@ -16,12 +16,20 @@ public record WalOptions(long segmentBytes, int maxWals, WalMetrics metrics, Exe
     public static final WalOptions DEFAULTS = new WalOptions(64_000_000, 5, WalMetrics.NONE, Runnable::run);
 
     private static final long FIRST_SEGMENT_BYTES = 8_000_000;
+    private static final long SMALL_VOLUME_BYTES = 1L << 30;
 
     /** Throws {@link IllegalArgumentException} if {@code segmentBytes} is below 1024 or {@code maxWals} is negative. */
     public WalOptions {
         if (segmentBytes < 1024 || maxWals < 0) {
             throw new IllegalArgumentException("segmentBytes " + segmentBytes + ", maxWals " + maxWals);
         }
+    }
+
+    /** Returns the options for a volume of this size. On a small one, all segments are as small as the first. */
+    public WalOptions forVolume(long volumeBytes) {
+        return volumeBytes < SMALL_VOLUME_BYTES
+                ? new WalOptions(firstSegmentBytes(), maxWals, metrics, background)
+                : this;
     }
 
     /** The first segment is small, so that a member starts faster and a small store uses less disk space. */

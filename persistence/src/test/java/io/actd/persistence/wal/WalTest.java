@@ -446,4 +446,17 @@ class WalTest {
         assertEquals(List.of(128L), bytes);
         assertEquals(1, syncs.size());
     }
+
+    @Test
+    void oldestSegmentsDeleted_keepsThoseThatARestartNeeds() throws IOException {
+        try (var wal = fixture.create(new WalOptions(SMALL.segmentBytes(), 100, WalMetrics.NONE, Runnable::run))) {
+            wal.retainSegments();
+            for (long i = 1; i <= 12; i++) wal.append(batch(new HardState(1, 0, i), entry(1, i, 5000)));
+            assertFalse(wal.deleteOldestSegment());
+            wal.append(snapshot(8, 1));
+            while (wal.deleteOldestSegment()) {}
+            assertFalse(fixture.disk.exists(fixture.segment(0, 0)));
+        }
+        assertEquals(4, fixture.reopened(SMALL).entries().size());
+    }
 }
