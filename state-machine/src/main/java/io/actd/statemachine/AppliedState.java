@@ -89,6 +89,8 @@ final class AppliedState implements State {
         this.backend = backend;
         this.headers = headers;
         this.clock = environment.clock();
+        long leaseBytes = LeaseTable.heapBytesOf(backend);
+        environment.memory().requireRoomToLoad(leaseBytes, leaseBytes);
         this.leases = LeaseTable.load(backend, options.minLeaseTtlSeconds());
         var listeners = options.extensions().stream()
                 .map(StateExtension::newWriteListener)
@@ -96,7 +98,7 @@ final class AppliedState implements State {
                 .toArray(WriteListener[]::new);
         for (var listener : listeners) tables.put(listener.getClass(), listener);
         // The store is loaded after the leases, because it attaches its keys to them.
-        this.store = MvccStore.load(backend, environment, leases::attach, listeners);
+        this.store = MvccStore.load(backend, environment, leaseBytes, leases::attach, listeners);
         this.appliedRevision = store.revision();
         this.cluster = ClusterTable.load(backend, options.version());
         this.alarms = AlarmTable.load(backend);

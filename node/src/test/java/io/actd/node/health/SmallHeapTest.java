@@ -23,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,10 +31,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,23 +54,30 @@ class SmallHeapTest {
     private static final String RECORD = "{'Addr':'10.0.0.1:80','host':'10.0.0.1','Metadata':'%s'}";
 
     private final int clientPort = Ports.free();
+    private final int peerPort = Ports.free();
     private final int dnsPort = Ports.free();
     private final ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", clientPort)
             .usePlaintext()
             .build();
     private ExternalMember member;
+    private Path dir;
     private int services;
 
     @BeforeEach
-    void start(@TempDir Path dir) {
+    void start(@TempDir Path temporary) {
+        dir = temporary;
+        member = launch("-Xmx128m").awaitReady();
+    }
+
+    private ExternalMember launch(String maxHeap) {
         var flags = MemberFlags.of(
-                "m1", dir.resolve("m1"), "http://127.0.0.1:" + clientPort, "http://127.0.0.1:" + Ports.free());
+                "m1", dir.resolve("m1"), "http://127.0.0.1:" + clientPort, "http://127.0.0.1:" + peerPort);
         flags.put("health-check-networks", "127.0.0.0/8");
         flags.put("listen-dns-urls", "dns://127.0.0.1:" + dnsPort);
         flags.put("dns-coredns-prefix", "/skydns/");
         var command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
+                maxHeap,
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",
@@ -75,7 +85,7 @@ class SmallHeapTest {
                 System.getProperty("java.class.path"),
                 Main.class.getName()));
         command.addAll(MemberFlags.arguments(flags));
-        member = new ExternalMember(command, Map.of(), dir.resolve("log")).awaitReady();
+        return new ExternalMember(command, Map.of(), dir.resolve("log"));
     }
 
     @AfterEach
@@ -130,6 +140,17 @@ class SmallHeapTest {
                             == 999);
             awaitNewServices();
         }
+    }
+
+    @Test
+    void startWithTooSmallAHeap_namesOneThatSuffices() throws IOException {
+        for (int i = 0; i < 500; i++) put(List.of(i + "k".repeat(100_000)), "");
+        member.kill9();
+        member = launch("-Xmx64m");
+        await("the advice", () -> Files.readString(dir.resolve("log")).contains("ACTD_JAVA_OPTS="));
+        member.close();
+        var advice = Pattern.compile("ACTD_JAVA_OPTS=(-Xmx\\d+m)").matcher(Files.readString(dir.resolve("log")));
+        member = launch(advice.results().findFirst().orElseThrow().group(1)).awaitReady();
     }
 
     private void restart() {

@@ -1,5 +1,6 @@
 package io.actd.persistence.environment;
 
+import io.actd.protocol.ByteSizes;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Locale;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryBudgets {
     /** The number of members that share the heap of this process. */
     private static final AtomicInteger MEMBERS_IN_PROCESS = new AtomicInteger();
+
+    /** The heap that a member needs to start, beside its state. */
+    private static final long STARTUP_BYTES = 40 << 20;
 
     /**
      * A kind of data, with its percentage of the heap and its maximum in MiB. The names are metric labels.
@@ -240,7 +244,8 @@ public final class MemoryBudgets {
     }
 
     private final long heapBytes;
-    private final IntSupplier members;
+    /** The members that share the JVM's heap; null if {@link #heapBytes} is only a nominal size. */
+    private final @Nullable IntSupplier members;
     /** The limits that {@link #withLimit} has set, by budget or part. */
     private final Map<Object, Long> fixedLimits;
 
@@ -248,7 +253,7 @@ public final class MemoryBudgets {
     /** The usage of {@link Budget#STATE} at the last {@link #onStateChanged}, so that no request has to measure it. */
     private volatile long stateBytes;
 
-    private MemoryBudgets(long heapBytes, IntSupplier members, Map<Object, Long> fixedLimits) {
+    private MemoryBudgets(long heapBytes, @Nullable IntSupplier members, Map<Object, Long> fixedLimits) {
         this.heapBytes = heapBytes;
         this.members = members;
         this.fixedLimits = fixedLimits;
@@ -258,7 +263,7 @@ public final class MemoryBudgets {
 
     /** Returns the budgets of a member that has a heap of this size to itself. */
     public static MemoryBudgets ofHeap(long heapBytes) {
-        return new MemoryBudgets(heapBytes, () -> 1, Map.of());
+        return new MemoryBudgets(heapBytes, null, Map.of());
     }
 
     /** Returns the budgets of a member that shares this process's heap with all members that have not {@link #leaveProcess left}. */
@@ -311,6 +316,24 @@ public final class MemoryBudgets {
         return parts.computeIfAbsent(part, absent -> newPool(part, part.budget, part.heapPercent, part.maxMib));
     }
 
+    /**
+     * Ends the loading of a store before it exhausts the heap. The state may exceed its budget, so that an operator can still delete keys.
+     * Only the budgets {@link #ofProcess} have this limit.
+     *
+     * @param loadedBytes the heap that the state takes so far
+     * @param expectedBytes an estimate for the whole state
+     * @throws IllegalStateException with the size of a heap that suffices
+     */
+    public void requireRoomToLoad(long loadedBytes, long expectedBytes) {
+        if (members == null || loadedBytes <= Math.max(heapBytes / 100 * 60, heapBytes / 100 * 85 - STARTUP_BYTES))
+            return;
+        long neededMib = Math.ceilDiv(expectedBytes * 130 / Budget.STATE.heapPercent, 1 << 20); // 30 % to spare
+        throw new IllegalStateException("the heap of " + (heapBytes >> 20)
+                + " MiB is too small for this store, whose keys, revisions and leases take about "
+                + ByteSizes.text(expectedBytes) + ": it needs a heap of about " + neededMib
+                + " MiB, so set ACTD_JAVA_OPTS=-Xmx" + neededMib + "m");
+    }
+
     /** Measures {@link Budget#STATE}, and adjusts the limits for transient data to it. */
     public void onStateChanged() {
         var state = of(Budget.STATE);
@@ -321,7 +344,7 @@ public final class MemoryBudgets {
         Long fixed = fixedLimits.get(key);
         if (fixed != null) return new Pool(() -> fixed);
         return new Pool(() -> {
-            int count = Math.max(1, members.getAsInt());
+            int count = members == null ? 1 : Math.max(1, members.getAsInt());
             long available = budget.isTransient() ? heapBytes - stateBytes * count * 3 / 2 : heapBytes;
             return Math.min(available / 100 * heapPercent, maxMib << 20) / count;
         });

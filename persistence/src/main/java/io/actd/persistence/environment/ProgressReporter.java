@@ -67,6 +67,11 @@ public final class ProgressReporter {
         output.accept(describe(done / ((now - startNanos) / 1e9)));
     }
 
+    /** Scales an amount that has grown with the work so far to the whole work. */
+    public long extrapolate(long amount) {
+        return done == 0 || done >= total ? amount : (long) ((double) amount * total / done);
+    }
+
     private String describe(double perSecond) {
         var line = label + ": " + unit.text(done);
         if (total > 0) line += " of " + unit.text(total) + ", " + Math.min(99, 100 * done / total) + " %";

@@ -36,6 +36,7 @@ final class IndexBuilder {
     private final byte[][] keys = new byte[KeyNode.MAX_FANOUT][];
     private final KeyHistory[] histories = new KeyHistory[KeyNode.MAX_FANOUT];
     private int leafSize;
+    private long leafBytes;
 
     IndexBuilder(long maxRunBytes) {
         this.maxRunBytes = maxRunBytes;
@@ -61,6 +62,11 @@ final class IndexBuilder {
         if (!run.next()) return;
         runBytes += run.current.key().length;
         runs.add(run);
+    }
+
+    /** Estimates the heap of the part of the index that is built. */
+    long heapBytes() {
+        return built == null ? leafBytes : built.heapBytes();
     }
 
     KeyIndex build() {
@@ -119,6 +125,7 @@ final class IndexBuilder {
 
     private void finishLeaf() {
         leaves.add(LeafEntries.of(keys, histories, leafSize));
+        leafBytes += leaves.getLast().heapBytes();
         leafSize = 0;
     }
 }

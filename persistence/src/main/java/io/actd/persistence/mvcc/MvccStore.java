@@ -161,8 +161,17 @@ public final class MvccStore {
             Environment environment,
             LeaseAttachmentListener leaseListener,
             WriteListener... listeners) {
-        var loader = new StoreLoader(
-                environment.memory().of(MemoryBudgets.Budget.STATE).limitBytes() / 4, List.of(listeners));
+        return load(backend, environment, 0, leaseListener, listeners);
+    }
+
+    /** Loads a store whose leases already take {@code leaseBytes} of the heap. See {@link MemoryBudgets#requireRoomToLoad}. */
+    public static MvccStore load(
+            BufferedBackend backend,
+            Environment environment,
+            long leaseBytes,
+            LeaseAttachmentListener leaseListener,
+            WriteListener... listeners) {
+        var loader = new StoreLoader(environment.memory(), leaseBytes, List.of(listeners));
         loader.load(backend, environment);
         return new MvccStore(backend, environment, loader, leaseListener);
     }

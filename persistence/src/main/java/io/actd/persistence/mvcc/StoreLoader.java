@@ -7,6 +7,8 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.ProgressReporter;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.persistence.mvcc.CheckpointFile.Segment;
 import java.io.IOException;
@@ -20,6 +22,11 @@ import org.slf4j.LoggerFactory;
 final class StoreLoader {
     private static final Logger LOG = LoggerFactory.getLogger(StoreLoader.class);
 
+    /** The least heap for the pointer to a record, which is loaded later. */
+    private static final int POINTER_BYTES = 8;
+
+    private final MemoryBudgets memory;
+    private final long leaseBytes;
     private final IndexBuilder index;
     // The lease of each live key that has one.
     private final PackedKeyMap leases = new PackedKeyMap();
@@ -38,15 +45,18 @@ final class StoreLoader {
 
     private long compactedRevision = -1;
     private RecordCount restored = RecordCount.NONE;
+    private long restoredHeapBytes;
 
     /**
      * Creates a loader.
      *
-     * @param sortBytes the memory for sorting keys; once it is used up, loading continues more slowly
+     * @param leaseBytes the heap that the leases take without their keys
      */
-    StoreLoader(long sortBytes, List<WriteListener> listeners) {
+    StoreLoader(MemoryBudgets memory, long leaseBytes, List<WriteListener> listeners) {
+        this.memory = memory;
+        this.leaseBytes = leaseBytes;
         this.listeners = listeners;
-        this.index = new IndexBuilder(sortBytes);
+        this.index = new IndexBuilder(memory.of(MemoryBudgets.Budget.STATE).limitBytes() / 4);
     }
 
     /** Loads a whole store, and reports the progress. Blocking I/O. */
@@ -61,7 +71,7 @@ final class StoreLoader {
         var progress = environment.startProgress("reading the store", Unit.BYTES, bytes);
         Consumer<KeyChange> received = change -> {
             add(change, storedBytes(change.key(), change.recordBytes()));
-            progress.add(change.recordBytes());
+            advance(progress, storedBytes(change.key(), change.recordBytes()));
         };
         if (segments.isEmpty() && ReceivedChanges.drain(environment.disk(), backend, received)) return;
         var from = segments.isEmpty() ? new byte[0] : RevisionKeys.start(lastMain + 1);
@@ -69,7 +79,7 @@ final class StoreLoader {
             while (records.next()) {
                 var record = readForIndex(records);
                 add(records.key(), record);
-                progress.add(record.length);
+                advance(progress, (long) RevisionKeys.PUT_LENGTH + record.length);
             }
         }
     }
@@ -83,6 +93,19 @@ final class StoreLoader {
             if (record == null || !RevisionRecords.isValid(records.key(), record)) throw e;
             return record;
         }
+    }
+
+    /** Reports progress, and fails before the heap is exhausted. */
+    private void advance(ProgressReporter progress, long amount) {
+        progress.add(amount);
+        long bytes = heapBytes();
+        memory.requireRoomToLoad(
+                leaseBytes + bytes, leaseBytes + restoredHeapBytes + progress.extrapolate(bytes - restoredHeapBytes));
+    }
+
+    /** The lease table keeps each attached key twice. */
+    private long heapBytes() {
+        return index.heapBytes() + POINTER_BYTES * all.records() + 2 * leases.heapBytes();
     }
 
     private void restoreCheckpoint(BufferedBackend backend, Environment environment) {
@@ -111,7 +134,7 @@ final class StoreLoader {
                 .sum();
         var progress = environment.startProgress("loading the key index", Unit.REVISIONS, changes);
         index.build((key, saved) -> {
-            progress.add(saved.size());
+            advance(progress, saved.size());
             var history = saved.compacted(finished);
             if (history == null) return null;
             for (int at = 0; at < history.size(); at++)
@@ -135,6 +158,7 @@ final class StoreLoader {
         }
         lastMain = trailer.revision();
         restored = all;
+        restoredHeapBytes = heapBytes();
         LOG.atInfo().addKeyValue("revision", lastMain).log("loaded the key index from its checkpoint");
     }
 

@@ -70,6 +70,15 @@ public final class LeaseTable implements LeaseView {
         return table;
     }
 
+    /** Estimates the heap for the leases of a store without their keys, before they are loaded. Blocking I/O. */
+    public static long heapBytesOf(BufferedBackend backend) {
+        long count = 0;
+        try (var records = backend.scan(Bucket.LEASE, new byte[0], null)) {
+            while (records.next()) count++;
+        }
+        return count * LeaseGrant.COST.heapBytes();
+    }
+
     @Override
     public @Nullable LeaseInfo find(long leaseId) {
         return leases.get(leaseId);
