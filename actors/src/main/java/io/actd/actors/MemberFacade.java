@@ -163,7 +163,9 @@ final class MemberFacade implements MemberApi {
 
     void onSpaceChecked(@Nullable SpaceShortage found) {
         shortage = found;
-        if (found != null || (isReplica() && serviceError() != null)) outOfServiceListeners.forEach(Runnable::run);
+        var error = serviceError();
+        if (error != null && (error != EtcdError.INSTALLING_SNAPSHOT || isReplica()))
+            outOfServiceListeners.forEach(Runnable::run);
     }
 
     @Override

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
-import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import java.net.URI;
@@ -40,9 +39,6 @@ class CorruptMemberTest {
             server.member().state().markCorrupt("a test says so");
             assertEquals("UNAVAILABLE " + CORRUPT, errorOf(() -> calls.get("k")));
             assertEquals("UNAVAILABLE " + CORRUPT, errorOf(() -> calls.put("k", "w")));
-            watch.onNext(WatchRequest.newBuilder()
-                    .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-                    .build());
             assertEquals("UNAVAILABLE " + CORRUPT, events.status());
             var status = server.call(
                     "etcdserverpb.Maintenance/Status",

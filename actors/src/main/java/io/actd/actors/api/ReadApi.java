@@ -48,7 +48,7 @@ public interface ReadApi {
         return shortage() == null ? null : EtcdError.MEMBER_NO_SPACE;
     }
 
-    /** Runs {@code listener}, which must not block, periodically while this member has a {@link #shortage}, or is a replica with a {@link #serviceError}. */
+    /** Runs {@code listener}, which must not block, periodically while this member has a {@link #serviceError}, unless it is a voter that loads a snapshot. */
     default void whileOutOfService(Runnable listener) {}
 
     /** The executor for blocking reads, such as hashes and MVCC history. */

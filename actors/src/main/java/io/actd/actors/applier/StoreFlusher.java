@@ -242,7 +242,6 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         unflushedCompactionIndex = 0;
         if (unanswered != null) unanswered.replyTo().tell(new Flushed(flushedSnapshot()));
         unanswered = null;
-        scheduleCheckpoint();
         releaseFlushed();
         startMaintenance();
     }
