@@ -43,9 +43,9 @@ final class Follower implements Role {
         elapsedTicks++;
         reads.tick(READ_ELECTION_TIMEOUTS * state.config().electionTicks()).forEach(this::dropRead);
         // A member without a store lets the others campaign first. It must campaign too, because its log may be the
-        // longest.
-        if (elapsedTicks
-                < electionTimeoutTicks + (state.isStoreLost() ? state.config().electionTicks() : 0)) {
+        // longest. Without pre-votes it cannot wait, because each of their attempts would restart its timer.
+        boolean waits = state.isStoreLost() && state.config().preVote();
+        if (elapsedTicks < electionTimeoutTicks + (waits ? state.config().electionTicks() : 0)) {
             return this;
         }
         Role next = campaign(); // §5.2: an election timeout without communication means there is no viable leader
@@ -66,7 +66,7 @@ final class Follower implements Role {
             }
             case AppendEntries append -> {
                 onLeaderContact(append.from());
-                if (append.entries().isEmpty() || !state.isLogFull()) { // otherwise treated as lost; the leader resends
+                if (append.entries().isEmpty() || state.acceptsEntries()) { // otherwise the leader resends them
                     append(append);
                 }
             }

@@ -139,6 +139,11 @@ final class RaftState {
         return log.sizeBytes() > config.maxLogBytes();
     }
 
+    /** False while the log is full, unless the snapshot that would empty it cannot be taken before another entry is committed. */
+    boolean acceptsEntries() {
+        return !isLogFull() || commitIndex < neededSnapshotIndex();
+    }
+
     /** The highest locally durable index. A leader counts itself towards a majority only up to here. */
     long durableIndex() {
         return durability.index();

@@ -4,13 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member whose state machine is corrupt keeps its log and its vote, and gets an ordinary snapshot. */
 final class LostStoreTest {
-    private final TestGroup group = TestGroup.of(1, 2, 3).elect(1).propose(1, "a");
+    private TestGroup group = TestGroup.of(1, 2, 3).elect(1).propose(1, "a");
 
     private void loseStore(long id) {
-        group.node(id).on(new Event.StoreLost(group.node(id).store().snapshot().index()));
+        group.node(id).loseStore();
     }
 
     private void flushAndTick(long leader) {
@@ -52,8 +54,12 @@ final class LostStoreTest {
         assertEquals(2, group.raft(1).currentTerm());
     }
 
-    @Test
-    void onlyMemberWithAStoreHasTheShortestLog_getsTheLogAndLeads() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyMemberWithAStoreHasTheShortestLog_getsTheLogAndLeads(boolean preVote) {
+        group = TestGroup.tuned(config -> config.preVote(preVote), 1, 2, 3)
+                .elect(1)
+                .propose(1, "a");
         group.isolate(3);
         group.propose(1, "b");
         for (long id = 1; id <= 2; id++) {
@@ -73,6 +79,25 @@ final class LostStoreTest {
         group.tickAll(100);
         assertEquals(List.of(), group.seen(Effect.SendSnapshot.class));
         assertEquals(1, group.raft(1).currentTerm());
+    }
+
+    @Test
+    void followersLoseTheirStoresWithFullLogs_acceptTheEntryThatASnapshotNeeds() {
+        var full = TestGroup.tuned(config -> config.maxLogBytes(1000), 1, 2, 3)
+                .elect(1)
+                .propose(1, "a".repeat(1000));
+        full.node(2).loseStore();
+        full.node(3).loseStore();
+        for (int i = 0; i < 3; i++) {
+            full.node(1).compact(0);
+            full.tickAll(3);
+        }
+        assertEquals(
+                List.of(),
+                full.nodes().stream()
+                        .filter(TestNode::hasLostStore)
+                        .map(TestNode::id)
+                        .toList());
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.actd.raft;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A Raft group under random faults, fully determined by its seed. Messages are lost, duplicated, reordered and delayed;
- * disks and state machines lag; processes crash; the network partitions; members join, are promoted and demoted,
+ * disks and state machines lag; stores are lost; processes crash; the network partitions; members join, are promoted and demoted,
  * and leave. Every safety property is checked after every step.
  */
 final class RaftSimulation implements TestNode.Environment {
@@ -47,6 +49,7 @@ final class RaftSimulation implements TestNode.Environment {
     /** Whether clients change the membership too, so that changes follow each other closely. */
     private final boolean frequentChanges;
 
+    private final boolean losesStores;
     private boolean healed;
     private boolean becameLeader;
     private long nextCommand;
@@ -57,6 +60,7 @@ final class RaftSimulation implements TestNode.Environment {
         lossPercent = random.nextInt(4) * 5;
         faultsPerMille = 1 + random.nextInt(15);
         frequentChanges = seed % 3 == 0;
+        losesStores = seed % 4 == 1;
         boolean preVote = random.nextBoolean();
         boolean checkQuorum = random.nextBoolean();
         var membership = Membership.of(LongStream.rangeClosed(1, voters).boxed().collect(Collectors.toSet()), Set.of());
@@ -182,8 +186,23 @@ final class RaftSimulation implements TestNode.Environment {
     }
 
     private void injectFault() {
+        if (losesStores && random.nextInt(8) == 0) {
+            TestNode node = leaderOrAny();
+            if (node.hasLostStore()) {
+                node.recoverStore();
+            } else {
+                node.loseStore();
+            }
+        }
         switch (random.nextInt(14)) {
-            case 0, 1 -> crash(any());
+            case 0, 1 -> {
+                TestNode node = any();
+                boolean staysLost = node.hasLostStore() && random.nextBoolean();
+                crash(node);
+                if (staysLost) {
+                    node.loseStore();
+                }
+            }
             case 2, 3 -> {
                 if (down.size() < nodes.size() - 1) {
                     down.add(any().id());
@@ -300,6 +319,12 @@ final class RaftSimulation implements TestNode.Environment {
         for (int round = 0; round < 400; round++) {
             nodes.values().forEach(node -> on(node, new Event.Tick()));
             settle();
+            if (losesStores) {
+                nodes.values().forEach(node -> node.compact(3));
+                if (round % 100 == 99 && !canReplaceStores()) {
+                    nodes.values().stream().filter(TestNode::hasLostStore).forEach(TestNode::recoverStore);
+                }
+            }
             TestNode leader = leader();
             if (leader != null && round % 20 == 19) {
                 leader.propose("last");
@@ -311,10 +336,38 @@ final class RaftSimulation implements TestNode.Environment {
         }
         throw new AssertionError("group did not converge: "
                 + nodes.values().stream()
-                        .map(n -> n.id() + " " + n.raft().role() + " t"
+                        .map(n -> n.id() + (n.hasLostStore() ? " without store " : " ")
+                                + n.raft().role() + " t"
                                 + n.raft().currentTerm() + " c" + n.raft().commitIndex() + " "
                                 + n.raft().membership())
                         .toList());
+    }
+
+    /**
+     * Returns whether the group must replace its lost stores by itself (ADR 25). A voter with a store must be able to catch up from
+     * the logs, and the members without one must know the membership. Otherwise they get their stores back.
+     */
+    private boolean canReplaceStores() {
+        TestNode leader = leader();
+        if (leader != null && !leader.hasLostStore()) {
+            return true;
+        }
+        TestNode newest = Collections.max(
+                nodes.values(), Comparator.comparingLong(node -> node.store().appliedIndex()));
+        long logStart = nodes.values().stream()
+                .mapToLong(node -> node.disk().snapshot().index())
+                .reduce(1, Math::max);
+        boolean hasSource = newest.store().membership().voters().stream()
+                .map(this::node)
+                .anyMatch(node -> !node.hasLostStore() && node.raft().commitIndex() >= logStart);
+        return hasSource
+                && nodes.values().stream().filter(TestNode::hasLostStore).noneMatch(RaftSimulation::hasUnappliedChange);
+    }
+
+    private static boolean hasUnappliedChange(TestNode node) {
+        return node.disk().entries().stream()
+                .anyMatch(entry -> entry.type() == Entry.Type.CONF_CHANGE
+                        && entry.index() > node.store().appliedIndex());
     }
 
     private void settle() {
@@ -350,7 +403,9 @@ final class RaftSimulation implements TestNode.Environment {
 
     private boolean allEqual(TestNode leader) {
         List<Entry> history = leader.store().history();
-        return TestStateMachine.text(history.get(history.size() - 1).payload()).equals("last")
+        return !leader.hasLostStore()
+                && TestStateMachine.text(history.get(history.size() - 1).payload())
+                        .equals("last")
                 && nodes.values().stream()
                         .filter(node -> leader.raft().membership().contains(node.id()))
                         .allMatch(node -> node.store().history().equals(history));

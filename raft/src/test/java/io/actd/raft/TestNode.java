@@ -33,6 +33,7 @@ final class TestNode {
     private TestStateMachine store;
     private TestStateMachine durableStore;
     private Raft raft;
+    private boolean storeLost;
 
     TestNode(RaftConfig config, TestDisk disk, Membership initial, long seed, Environment environment) {
         this.config = config;
@@ -58,10 +59,26 @@ final class TestNode {
         if (storeSurvives && mayFlush()) {
             durableStore = store;
         }
+        storeLost = false;
         writes.clear();
         toApply.clear();
         store = durableStore.copy();
         raft = start(seed);
+    }
+
+    /** Stops applying until a snapshot is installed. After a restart, the loss must be reported again. */
+    void loseStore() {
+        storeLost = true;
+        on(new Event.StoreLost(store.appliedIndex()));
+    }
+
+    void recoverStore() {
+        storeLost = false;
+        on(new Event.StoreRecovered());
+    }
+
+    boolean hasLostStore() {
+        return storeLost;
     }
 
     private boolean mayFlush() {
@@ -145,6 +162,8 @@ final class TestNode {
             return;
         }
         applyAll();
+        toApply.clear();
+        storeLost = false;
         store = received.copy();
         durableStore = received.copy();
         disk.snapshot(snapshot);
@@ -152,7 +171,7 @@ final class TestNode {
     }
 
     boolean hasToApply() {
-        return !toApply.isEmpty();
+        return !storeLost && !toApply.isEmpty();
     }
 
     /** Applies the next committed entry. */
@@ -174,7 +193,7 @@ final class TestNode {
     /** Makes the store durable and compacts the log up to it. */
     void compact(long keepEntries) {
         SnapshotMetadata snapshot = store.snapshot();
-        if (snapshot.index() > disk.snapshot().index() && mayFlush()) {
+        if (snapshot.index() > disk.snapshot().index() && mayFlush() && !storeLost) {
             durableStore = store.copy();
             disk.snapshot(snapshot);
             on(new Event.Compact(snapshot, keepEntries, keepEntries == 0 ? 0 : Long.MAX_VALUE));
