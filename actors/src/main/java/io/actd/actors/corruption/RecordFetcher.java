@@ -12,6 +12,7 @@ import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.CorruptStoreException;
+import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.StoreDamage.DamagedRecord;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
@@ -47,6 +48,10 @@ final class RecordFetcher {
     private static final long NANOS_PER_BYTE = 10_000;
 
     private static final int MIN_ATTEMPTS = 3;
+
+    /** A peer that lacks a record may need a snapshot that nobody can send. It is waited for this many times, which takes about a minute. */
+    private static final int MAX_DENIALS = 12;
+
     private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
     private static final int MAX_LOGGED_KEY_BYTES = 256;
 
@@ -59,12 +64,17 @@ final class RecordFetcher {
     /** When each record that could not be fetched is tried again. */
     private final Map<DamagedRecord, Retry> retries = new HashMap<>();
 
-    private record Retry(int attempts, long dueNanos) {}
+    /** @param denials the number of consecutive attempts in which every peer has responded */
+    private record Retry(int attempts, int denials, long dueNanos) {}
 
     // The batch that is being fetched, the peers that were asked for it, and those that have responded.
     private final List<DamagedRecord> batch = new ArrayList<>();
     private final Set<Long> asked = new HashSet<>();
     private final Set<Long> responded = new HashSet<>();
+
+    /** The keys of the batch that a peer has not written yet or has compacted. Neither means that data is lost. */
+    private final Set<ByteString> absent = new HashSet<>();
+
     private long batchId;
     private long deadlineNanos;
     /** The peer that has supplied the last copy. It is asked first. */
@@ -86,11 +96,23 @@ final class RecordFetcher {
         long bytes = 0;
         for (var key : Iterables.limit(request.body().getKeysList(), BATCH_RECORDS)) {
             var value = bytes < BATCH_BYTES ? readIfIntact(store, key.toByteArray()) : null;
-            if (value == null) continue;
+            if (value == null) {
+                if (isAbsent(store, key.toByteArray()))
+                    response.addCopiesBuilder().setKey(key);
+                continue;
+            }
             response.addCopiesBuilder().setKey(key).setValue(UnsafeByteOperations.unsafeWrap(value));
             bytes += value.length;
         }
         return new PeerMessage.RecordResponse(request.to(), request.from(), response.build());
+    }
+
+    private static boolean isAbsent(MvccStore store, byte[] key) {
+        try (var records = store.backend().stored().scan(Bucket.KEY, key, RecordCodec.successor(key))) {
+            return !records.next();
+        } catch (CorruptStoreException e) {
+            return false;
+        }
     }
 
     private static byte @Nullable [] readIfIntact(MvccStore store, byte[] key) {
@@ -138,6 +160,7 @@ final class RecordFetcher {
         batchId++;
         asked.clear();
         responded.clear();
+        absent.clear();
         retries.keySet().removeIf(this::isGone);
         long bytes = 0;
         for (var record : store.damage().records().stream()
@@ -169,8 +192,12 @@ final class RecordFetcher {
     /** Stores the copies, and returns the number of records that they have repaired. Blocking I/O. */
     int onResponse(PeerMessage.RecordResponse response) {
         var copies = new WriteBatch();
-        for (var copy : response.body().getCopiesList())
-            copies.put(Bucket.KEY, copy.getKey().toByteArray(), copy.getValue().toByteArray());
+        for (var copy : response.body().getCopiesList()) {
+            if (copy.getValue().isEmpty()) absent.add(copy.getKey());
+            else
+                copies.put(
+                        Bucket.KEY, copy.getKey().toByteArray(), copy.getValue().toByteArray());
+        }
         int repaired = store.backend().stored().repair(copies);
         if (response.body().getId() == batchId) responded.add(response.from());
         if (repaired == 0) return 0;
@@ -184,16 +211,18 @@ final class RecordFetcher {
         return repaired;
     }
 
-    /** Even a lost record is asked for again, because a peer that lacks it may only be lagging. */
+    /** Even a lost record is asked for again, because a peer may become able to read it. */
     private void endBatch(boolean allHaveResponded) {
+        var lost = new ArrayList<DamagedRecord>();
         for (var record : batch) {
             var delay = Comparators.min(
                     electionTimeout.multipliedBy(allHaveResponded ? 1L + attempts(record) : 1), MAX_RETRY_DELAY);
-            retries.put(record, new Retry(attempts(record) + 1, clock.nanoTime() + delay.toNanos()));
+            var last = retries.getOrDefault(record, new Retry(0, 0, 0));
+            int denials = allHaveResponded ? last.denials + 1 : 0;
+            retries.put(record, new Retry(last.attempts + 1, denials, clock.nanoTime() + delay.toNanos()));
+            int needed = absent.contains(ByteString.copyFrom(record.key)) ? MAX_DENIALS : 1;
+            if (denials >= needed && !record.isLost()) lost.add(record);
         }
-        var lost = batch.stream()
-                .filter(record -> allHaveResponded && !record.isLost())
-                .toList();
         batch.clear();
         if (!lost.isEmpty()) reportLost(lost);
     }

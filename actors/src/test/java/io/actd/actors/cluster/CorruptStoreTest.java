@@ -19,6 +19,7 @@ import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.raft.Message;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -224,6 +225,36 @@ class CorruptStoreTest {
             lagging.start();
             assertEquals("done", lagging.valueOf("k"));
             assertEquals(1, lagging.metrics.count("SnapshotInstalled"));
+            assertEquals(0, lagging.metrics.count("RecordsLost"));
+        }
+    }
+
+    private static boolean isAppendTo(TestMember member, PeerMessage message) {
+        return message instanceof PeerMessage.Raft(Message.AppendEntries append) && append.to() == member.id;
+    }
+
+    @Test
+    void onlyALaggingMemberWillHaveACopy_recordIsNotReportedLost() throws Exception {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var lagging = cluster.follower();
+            var damaged = cluster.without(lagging);
+            var requests = new AtomicInteger();
+            cluster.network.drop(message -> {
+                if (message instanceof PeerMessage.RecordRequest) requests.incrementAndGet();
+                return isAppendTo(lagging, message) && requests.get() <= 4;
+            });
+            ok(cluster.leader().put("k", large("k")));
+            for (var member : damaged) assertEquals(large("k"), member.valueOf("k"));
+            for (var member : damaged) {
+                member.stop();
+                cluster.network.close(member.id);
+                member.flipBitIn(large("k"));
+            }
+            damaged.forEach(TestMember::start);
+            for (var member : damaged) {
+                member.awaitEvents(1, MemberEvent.RecordsRepaired.class);
+                assertEquals(0, member.metrics.count("RecordsLost"));
+            }
         }
     }
 
