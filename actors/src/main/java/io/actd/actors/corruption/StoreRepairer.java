@@ -59,7 +59,7 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
     /** A peer has responded to this member's request for records. */
     public record Received(PeerMessage.RecordResponse response) implements Command {}
 
-    private record VoterStatus(MvccStore about, MemberStatus status) implements Command {}
+    private record VoterStatus(MvccStore about, long minIndex, MemberStatus status) implements Command {}
 
     private enum AskVoters implements Command {
         INSTANCE
@@ -79,6 +79,9 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
     private boolean reportedCorruption;
     /** How often the voters were asked since one of them could have replaced the store. */
     private int roundsWithoutSource;
+
+    /** The applied index when the voters were last asked. */
+    private long askedAtIndex = Long.MAX_VALUE;
 
     /** Creates the behavior, which must be spawned on {@link #dispatcher()}. */
     public static Behavior<Command> create(Dependencies dependencies) {
@@ -189,9 +192,11 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
         }
         timers.startSingleTimer(AskVoters.INSTANCE, dependencies.electionTimeout());
         var self = getContext().getSelf();
+        long minIndex = Math.min(askedAtIndex, member.state().appliedIndex());
+        askedAtIndex = member.state().appliedIndex();
         for (long voter : member.state().membership().voters()) {
             if (voter != member.memberId())
-                member.statusOf(voter).thenAccept(status -> self.tell(new VoterStatus(store, status)));
+                member.statusOf(voter).thenAccept(status -> self.tell(new VoterStatus(store, minIndex, status)));
         }
     }
 
@@ -199,9 +204,11 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
     private void onVoterStatus(VoterStatus voter) {
         var reason = replacementReason();
         if (reason == null || voter.about() != store || !StatusExchange.hasIntactStore(voter.status())) return;
-        // A voter that has not applied the next entry yet may lack the same record.
-        if (damage.tableDamage() != null
-                || voter.status().getAppliedIndex() > member.state().appliedIndex()) {
+        // A voter that is far behind may need a snapshot itself. One that has not applied the next entry may lack
+        // the same record.
+        long minIndex =
+                damage.tableDamage() != null ? voter.minIndex() : member.state().appliedIndex() + 1;
+        if (voter.status().getAppliedIndex() >= minIndex) {
             roundsWithoutSource = 0;
             damage.setAbandoned(reason);
         }

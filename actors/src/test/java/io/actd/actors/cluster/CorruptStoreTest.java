@@ -258,6 +258,26 @@ class CorruptStoreTest {
         }
     }
 
+    @Test
+    void onlyIntactVoterLags_othersKeepTheirDamagedTables() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var lagging = cluster.follower();
+            var damaged = cluster.without(lagging);
+            cluster.network.drop(message -> isAppendTo(lagging, message) || message instanceof PeerMessage.Query);
+            for (var member : damaged) {
+                ok(member.put("k", "v"));
+                member.api().state().store().damage().reportTableDamage("a test says so");
+            }
+            var responses = new AtomicInteger();
+            cluster.network.drop(message -> {
+                if (message instanceof PeerMessage.QueryResponse) responses.incrementAndGet();
+                return isAppendTo(lagging, message);
+            });
+            TestCluster.await("they have asked repeatedly", () -> responses.get() > 12);
+            for (var member : damaged) assertFalse(member.isCorrupt());
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, TestCluster.MORE_THAN_KEPT})
     void twoStoresCannotBeOpened_areRebuiltFromTheWalOrReplacedUnderTheSameIds(int puts) throws Exception {
