@@ -1,6 +1,8 @@
 package io.actd.actors.watch;
 
 import io.actd.actors.api.MemberMetrics;
+import io.actd.persistence.backend.CorruptStoreException;
+import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.WatchCancelRequest;
@@ -12,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -41,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The actor never reads the disk. While previous key-values of a live event are read for it, it stashes the messages that
  * could overtake that event.
  *
- * <p>Failures: the stream stops and the hub fails its RPC. If the store loses a partly sent revision, the stream fails
+ * <p>Failures: the stream stops and the hub fails its RPC. If the store is damaged or loses a partly sent revision, the stream fails
  * the RPC itself.
  */
 public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Command> {
@@ -86,19 +89,25 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     /** From the hub: all events up to this revision were sent for this stream's registrations. */
     record PublishedUpTo(long revision, boolean manual) implements Command {}
 
+    /** The end of a read of the store. */
+    sealed interface ReadResult extends Command {
+        @Nullable
+        Throwable failure();
+    }
+
     private record Scanned(
-            HistoryScan.@Nullable Result result, @Nullable Throwable failure) implements Command {}
+            HistoryScan.@Nullable Result result, @Nullable Throwable failure) implements ReadResult {}
 
     record Measured(
             @Nullable DeferredWatchResponse response,
-            @Nullable Throwable failure) implements Command {}
+            @Nullable Throwable failure) implements ReadResult {}
 
     /** The events of a delivery with their previous key-values, which were not cached. */
     record Loaded(
             Watcher watch,
             long revision,
             @Nullable List<Event> events,
-            @Nullable Throwable failure) implements Command {}
+            @Nullable Throwable failure) implements ReadResult {}
 
     /** The timer (spec W-21). */
     record ProgressTick() implements Command {}
@@ -174,6 +183,13 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     /** Returns false if the stream has ended. */
     private boolean handle(Command message) {
+        if (message instanceof ReadResult read
+                && read.failure() instanceof CompletionException failure
+                && failure.getCause() instanceof CorruptStoreException damage) {
+            boolean lost = damage instanceof DamagedRecordException record && record.isLost();
+            sink.fail(lost ? EtcdError.RECORD_LOST : EtcdError.STORE_CORRUPT);
+            return false;
+        }
         switch (message) {
             case Request request -> requests.add(request);
             case Delivered delivered -> outgoing.onDelivered();

@@ -206,6 +206,20 @@ class CorruptStoreTest {
         }
     }
 
+    @Test
+    void watchNeedsALostValue_failsWithDataLoss() throws Exception {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            ok(cluster.leader().put("k", large("k")));
+            stop(cluster, cluster.all());
+            for (var member : cluster.all()) member.flipBitIn(large("k"));
+            cluster.all().forEach(TestMember::start);
+            var leader = cluster.leader();
+            leader.awaitEvents(1, MemberEvent.RecordsLost.class);
+            var seen = leader.watch("k", 1);
+            TestCluster.await("the watch has failed", () -> seen.toString().contains(EtcdError.RECORD_LOST.name()));
+        }
+    }
+
     private static void compact(TestMember member) {
         long revision = member.api().state().store().revision();
         ok(member.propose(
