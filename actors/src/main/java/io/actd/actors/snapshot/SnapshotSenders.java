@@ -67,11 +67,6 @@ public final class SnapshotSenders<C> {
         running.put(peer, new Transfer(id, sender));
     }
 
-    /** Like {@link #start}, unless a transfer to that peer is in progress. */
-    public void startIfIdle(long peer) {
-        if (!running.containsKey(peer)) start(peer);
-    }
-
     /** Forwards a receiver's acknowledgement to its sender, or drops it if that transfer has finished. */
     public void onAck(SnapshotAck ack) {
         var transfer = running.get(ack.from());
