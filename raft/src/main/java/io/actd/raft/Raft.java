@@ -244,6 +244,11 @@ public final class Raft {
         return state.membership();
     }
 
+    /** The index of the last applied conf change or installed snapshot, and at least the applied index at the start. */
+    public long membershipIndex() {
+        return state.membershipIndex();
+    }
+
     /**
      * Highest index known to be durable on {@code member}. Empty if it is not in the group, or if this member is not
      * the leader.

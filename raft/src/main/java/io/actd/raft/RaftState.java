@@ -153,6 +153,10 @@ final class RaftState {
         return membership;
     }
 
+    long membershipIndex() {
+        return membershipIndex;
+    }
+
     boolean isVoter() {
         return membership.isVoter(self());
     }

@@ -45,12 +45,16 @@ final class LogCompactor {
     }
 
     /**
-     * Writes a snapshot record if enough entries or bytes have been appended since the last one.
+     * Writes a snapshot record if enough entries or bytes have been appended since the last one, or if the membership may have
+     * changed. A member that starts without its store takes the membership from that record, and cannot campaign with an outdated one.
      *
      * @param retainAfterIndex peers still need the entries after this index
      */
-    void saveIfDue(SnapshotMetadata snapshot, long retainAfterIndex) {
-        boolean due = snapshot.index() - snapshotIndex >= config.snapshotCount()
+    void saveIfDue(SnapshotMetadata snapshot, long retainAfterIndex, long membershipIndex) {
+        // A WAL without a snapshot record can rebuild the store.
+        boolean outdated = snapshotIndex > 0 && snapshotIndex < membershipIndex && membershipIndex <= snapshot.index();
+        boolean due = outdated
+                || snapshot.index() - snapshotIndex >= config.snapshotCount()
                 || wal.bytesSinceSnapshot() >= Math.min(MAX_BYTES_BETWEEN_SNAPSHOTS, memory.limitBytes());
         if (!due || snapshot.index() <= snapshotIndex) return;
         snapshotIndex = snapshot.index();

@@ -289,7 +289,7 @@ final class RaftDriver {
 
     private void onStoreDurable(SnapshotMetadata snapshot) {
         feed(compactor.compactEvent(snapshot));
-        compactor.saveIfDue(snapshot, raft().retainAfterIndex());
+        compactor.saveIfDue(snapshot, raft().retainAfterIndex(), raft().membershipIndex());
     }
 
     private void reportLostStore() {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.peer.PeerMessage;
@@ -289,6 +290,27 @@ class CorruptStoreTest {
             });
             TestCluster.await("they have asked repeatedly", () -> responses.get() > 12);
             for (var member : damaged) assertFalse(member.isCorrupt());
+        }
+    }
+
+    @Test
+    void longestLogsLoseTheirStoresAfterAMembershipChange_leaderIsElected() throws Exception {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var leader = cluster.leader();
+            leader.write(TestCluster.MORE_THAN_KEPT);
+            cluster.all().forEach(TestMember::awaitShortLog);
+            ok(leader.change(new MemberChange.Update(leader.id, List.of(TestCluster.urlOf(leader.id)))));
+            var lagging = cluster.follower();
+            var damaged = cluster.without(lagging);
+            stop(cluster, List.of(lagging));
+            for (var member : damaged) {
+                flush(member);
+                ok(member.put("k", "v"));
+            }
+            stop(cluster, damaged);
+            for (var member : damaged) member.deleteManifestName();
+            cluster.all().forEach(TestMember::start);
+            cluster.all().forEach(CorruptStoreTest::awaitRepair);
         }
     }
 
