@@ -165,6 +165,27 @@ public final class SimulatedDisk implements Disk {
         fileAt(file).flipBit(position, bit);
     }
 
+    /** Durably overwrites this many bytes of a file with zeros, or fewer at its end. */
+    public synchronized void zero(Path file, long position, int bytes) throws IOException {
+        fileAt(file).zero(position, bytes);
+    }
+
+    /** Durably truncates a file. */
+    public synchronized void cutOff(Path file, long position) throws IOException {
+        fileAt(file).cutOff(position);
+    }
+
+    /** Makes every read that includes this byte of a file fail. */
+    public synchronized void makeUnreadable(Path file, long position) throws IOException {
+        fileAt(file).makeUnreadable(position);
+    }
+
+    /** Durably deletes a file. */
+    public synchronized void lose(Path file) throws IOException {
+        parentOf(file).change(name(file), null, null);
+        parentOf(file).syncAtOnce();
+    }
+
     /** Picks a random bit of a non-empty file, preferring non-zero bytes. Returns null if all files are empty. */
     public synchronized @Nullable Bit randomBit(RandomGenerator random) {
         return randomBit(random, path -> true);

@@ -1,6 +1,8 @@
 package io.actd.persistence.testkit;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,7 @@ final class SimulatedFile implements SimulatedNode {
     private final SimulatedDisk.Time time;
     private final UnsyncedChanges<Change> unsynced;
     private final SimulatedPages durable;
+    private final BitSet unreadable = new BitSet();
     private SimulatedPages visible;
     private @Nullable Object lockOwner;
 
@@ -55,14 +58,18 @@ final class SimulatedFile implements SimulatedNode {
 
     @Override
     public SimulatedFile copy() {
-        return new SimulatedFile(time, visible.copy());
+        var copy = new SimulatedFile(time, visible.copy());
+        copy.unreadable.or(unreadable);
+        return copy;
     }
 
     long size() {
         return visible.size();
     }
 
-    int read(ByteBuffer into, long position) {
+    int read(ByteBuffer into, long position) throws IOException {
+        int bad = position < unreadable.length() ? unreadable.nextSetBit((int) position) : -1;
+        if (bad >= 0 && bad < position + into.remaining()) throw new IOException("Input/output error");
         return visible.read(into, position);
     }
 
@@ -85,6 +92,10 @@ final class SimulatedFile implements SimulatedNode {
 
     void sync() {
         unsynced.sync();
+        applySynced();
+    }
+
+    private void applySynced() {
         unsynced.takeDurable().forEach(change -> change.applyTo(durable));
     }
 
@@ -93,7 +104,26 @@ final class SimulatedFile implements SimulatedNode {
         unsynced.forget();
     }
 
+    void makeUnreadable(long position) {
+        unreadable.set(Math.toIntExact(position));
+    }
+
+    void zero(long position, int bytes) {
+        damage(new Change.Write(position, new byte[(int) Math.min(bytes, size() - position)]));
+    }
+
+    void cutOff(long position) {
+        damage(new Change.Resize(position));
+    }
+
+    private void damage(Change damage) {
+        applySynced();
+        damage.applyTo(visible);
+        damage.applyTo(durable);
+    }
+
     void flipBit(long position, int bit) {
+        applySynced();
         byte[] flipped = {(byte) (visible.byteAt(position) ^ 1 << bit)};
         visible.put(position, flipped, 0, 1);
         if (position < durable.size()) durable.put(position, flipped, 0, 1);

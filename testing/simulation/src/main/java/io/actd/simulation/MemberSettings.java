@@ -13,6 +13,8 @@ public final class MemberSettings {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration LEASE_CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
 
+    private static final CorruptionCheckSettings FREQUENT_CHECKS =
+            new CorruptionCheckSettings(false, Duration.ofSeconds(5), Duration.ofSeconds(3));
     private static final long CLUSTER_ID = 0x48276a8f75b6a87L;
 
     private MemberSettings() {}
@@ -53,6 +55,6 @@ public final class MemberSettings {
                 MemberConfig.AutoCompaction.Off.INSTANCE,
                 reconfiguration,
                 ServerVersion.CURRENT.toString(),
-                CorruptionCheckSettings.NONE);
+                plan.damagesStores() ? FREQUENT_CHECKS : CorruptionCheckSettings.NONE);
     }
 }

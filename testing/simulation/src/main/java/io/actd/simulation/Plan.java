@@ -94,6 +94,10 @@ public record Plan(
         return !scenario.isEmpty() || managed != null || Math.floorMod(seed, 11) != 10;
     }
 
+    boolean damagesStores() {
+        return faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.STORE_DAMAGED);
+    }
+
     /** Returns the plan of a seed with managed membership: three or five voters, two or three more hosts, and a random mix of faults. */
     public static Plan managed(long seed) {
         var random = new SplittableRandom(~seed);
@@ -162,6 +166,9 @@ public record Plan(
         faults.addAll(FaultGenerator.lostDisks(random, members + joining, load));
         // Drawn last, so that existing seeds keep their other faults.
         faults.addAll(FaultGenerator.addresses(random, members + joining, load));
+        // Random read errors could make the last intact store unusable.
+        if (faults.addAll(FaultGenerator.damagedStores(random, members + joining, load)))
+            faults.removeIf(fault -> fault.kind() == Fault.Kind.DISK_ERRORS);
         faults.sort(Comparator.comparingLong(Fault::atNanos));
         return faults;
     }

@@ -1,6 +1,7 @@
 package io.actd.simulation;
 
 import ch.qos.logback.classic.Level;
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.testkit.SimulatedDisk.Operation;
 import io.actd.protocol.api.Member;
@@ -9,6 +10,7 @@ import io.actd.simulation.check.AppliedStateChecker;
 import io.actd.simulation.check.CoverageCounters;
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.check.RaftInvariants;
+import io.actd.simulation.check.RepairChecker;
 import io.actd.simulation.check.StabilityTracker;
 import io.actd.simulation.client.Aggressor;
 import io.actd.simulation.client.Client;
@@ -23,8 +25,10 @@ import io.actd.simulation.client.QuotaClient;
 import io.actd.simulation.client.Recorder;
 import io.actd.simulation.client.UndoClient;
 import io.actd.simulation.client.WatchWorkload;
+import io.actd.simulation.client.Workload;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.SimulatedNetwork;
+import io.actd.simulation.fault.DamagedStores;
 import io.actd.simulation.fault.DiskCorruptions;
 import io.actd.simulation.fault.FaultGenerator;
 import io.actd.simulation.fault.LostDisks;
@@ -98,6 +102,8 @@ public final class Simulation {
     private final MemberChanges changes;
     private final DiskCorruptions corruptions;
     private final LostDisks lostDisks;
+    private final DamagedStores damagedStores;
+    private final RepairChecker repairs;
     private final long maxRestartDelayNanos;
     private String lastError = "";
     private int searchedWindows;
@@ -120,6 +126,8 @@ public final class Simulation {
         this.changes = new MemberChanges(hosts, queue, random.split(), stability);
         this.corruptions = new DiskCorruptions(hosts, changes, queue, random.split(), stability, this::onUnrecoverable);
         this.lostDisks = new LostDisks(hosts, changes, corruptions, queue, stability);
+        this.damagedStores = new DamagedStores(hosts, changes, queue, this::reportViolation);
+        this.repairs = new RepairChecker(hosts, this::reportViolation);
         this.maxRestartDelayNanos = random.nextInt(4) == 0 ? FAST_RESTART_DELAY_NANOS : MAX_RESTART_DELAY_NANOS;
         queue.setMaxSchedulingDelay(plan.schedulingDelayNanos());
     }
@@ -139,8 +147,8 @@ public final class Simulation {
     }
 
     /**
-     * Runs a successful plan a second time, only to compute its hash. An equal hash implies an equal history, so states
-     * and responses are not checked again.
+     * Runs a successful plan a second time, only to compute its hash. An equal hash implies an equal history, so
+     * the responses are not checked again.
      */
     public static Report replay(Plan plan) {
         return new Simulation(plan, false, null).run();
@@ -166,7 +174,7 @@ public final class Simulation {
             liveness.onSent(message);
             if (managed != null) managed.onSent(message);
         });
-        var nemesis = new Nemesis(hosts, network, queue, stability, changes, corruptions, lostDisks);
+        var nemesis = new Nemesis(hosts, network, queue, stability, changes, corruptions, lostDisks, damagedStores);
         addMachines(network);
         if (plan.managed() != null)
             managed = new ManagedRun(
@@ -265,7 +273,8 @@ public final class Simulation {
         while (violations.isEmpty() && queue.step(until)) {
             if (managed != null) managed.afterStep();
             invariants.afterStep();
-            if (checksEnabled) appliedStates.afterStep();
+            repairs.afterStep();
+            appliedStates.afterStep(); // also in a replay, because its reads may find damage
             if (queue.steps() > MAX_STEPS) reportViolation("LIVELOCK more than " + MAX_STEPS + " steps");
         }
     }
@@ -294,8 +303,10 @@ public final class Simulation {
         invariants.addTo(coverage);
         for (var host : hosts) {
             coverage.merge(CoverageEvent.STARTED_FROM_CHECKPOINT, host.startsFromCheckpoint(), Long::sum);
-            coverage.merge(CoverageEvent.DAMAGE_FOUND_AFTER_START, host.damageFoundAfterStart(), Long::sum);
         }
+        coverage.putAll(repairs.coverage());
+        coverage.put(CoverageEvent.SEVERAL_STORES_DAMAGED, damagedStores.overlaps());
+        coverage.put(CoverageEvent.MAJORITY_OF_STORES_DAMAGED, damagedStores.majorities());
         if (managed != null) coverage.putAll(managed.checker.coverage());
         return coverage;
     }
@@ -348,6 +359,7 @@ public final class Simulation {
                 case NO_IDENTITIES -> host.ignoreDiskIdentity();
             }
             if (isMixedSeed(4, 5)) host.useSmallBudgets();
+            if (plan.damagesStores() && random.nextInt(4) != 0) host.disableRecordCache();
             if (!plan.hasExtensions()) host.omitExtensions();
             hosts.add(host);
         }
@@ -360,6 +372,11 @@ public final class Simulation {
         public void onMemberStart(Host host) {
             invariants.onStart(host.memberId());
             recordDisturbance(host);
+        }
+
+        @Override
+        public void onEvent(Host host, MemberEvent event) {
+            repairs.onEvent(host, event);
         }
 
         @Override
@@ -445,8 +462,10 @@ public final class Simulation {
         Clients() {
             var settings = plan.clients();
             var pacing = new KvClient.Pacing(settings.thinkNanos(), 20, settings.pauseNanos());
-            for (int i = 0; i < settings.kvClients(); i++)
-                clients.add(new KvClient(context, liveness, settings.mix(), pacing, this::mayRetry));
+            for (int i = 0; i < settings.kvClients(); i++) {
+                var mix = plan.damagesStores() && i % 2 == 1 ? Workload.Mix.VALUE_COMPARES : settings.mix();
+                clients.add(new KvClient(context, liveness, mix, pacing, this::mayRetry));
+            }
             LongSupplier stableSince = () -> Math.max(stability.stableSinceNanos(), liveness.slowUntilNanos());
             for (int i = 0; i < settings.leaseClients(); i++)
                 clients.add(new LeaseClient(context, FaultGenerator.maxClockDrift(plan.faults()), stableSince));

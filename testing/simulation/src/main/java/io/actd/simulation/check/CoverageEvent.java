@@ -12,8 +12,16 @@ public enum CoverageEvent {
     APPLIED_AHEAD_OF_WAL,
     /** A member loaded its key index from a checkpoint. */
     STARTED_FROM_CHECKPOINT,
-    /** A member that had started from a checkpoint found a damaged value. */
-    DAMAGE_FOUND_AFTER_START,
+    /** A store was damaged before that of another member had healed. */
+    SEVERAL_STORES_DAMAGED,
+    /** At least half of the members had damage that can keep a store from loading. */
+    MAJORITY_OF_STORES_DAMAGED,
+    /** A member replaced damaged records with the copies of a peer. */
+    RECORDS_REPAIRED,
+    /** An entry could not be applied at once, because it needed a damaged record. */
+    APPLIER_AWAITED_REPAIR,
+    /** A snapshot replaced a corrupt store. */
+    STORE_REPLACED,
     /** A snapshot transfer was completed in the store of an interrupted one. */
     TRANSFER_RESUMED,
     /** A resumed transfer was rejected, because the store of the interrupted one was damaged or did not fit. */

@@ -23,6 +23,8 @@ public final class Workload {
         READS,
         /** Transactions whose last operation fails. */
         FAILING_TXNS,
+        /** Transactions that compare a value, which every member must read to apply them. */
+        VALUE_COMPARES,
         /** Puts, some larger than the rest of a log segment, or than a whole segment. */
         LARGE
     }
@@ -54,6 +56,7 @@ public final class Workload {
             case WRITES -> random.nextInt(8) == 0 ? mixed() : random.nextInt(4) == 0 ? delete() : put();
             case READS -> random.nextInt(3) == 0 ? put() : get();
             case FAILING_TXNS -> random.nextBoolean() ? mixed() : failingTxn();
+            case VALUE_COMPARES -> random.nextInt(3) == 0 ? mixed() : valueTxn();
             case LARGE -> random.nextInt(3) == 0 ? mixed() : large();
         };
     }
@@ -173,6 +176,19 @@ public final class Workload {
                 .setTarget(Compare.CompareTarget.forNumber(random.nextInt(3)))
                 .setResult(Compare.CompareResult.forNumber(random.nextInt(4)))
                 .setVersion(random.nextInt(3));
+    }
+
+    private TxnRequest valueTxn() {
+        var compared = key();
+        return TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder()
+                        .setKey(compared)
+                        .setTarget(Compare.CompareTarget.VALUE)
+                        .setResult(Compare.CompareResult.GREATER)
+                        .setValue(ByteString.copyFromUtf8("c1")))
+                .addSuccess(RequestOp.newBuilder().setRequestPut(put(compared)))
+                .addFailure(RequestOp.newBuilder().setRequestPut(put()))
+                .build();
     }
 
     /** Puts two keys, then reads a future revision: neither put may ever be visible (track record D5). */

@@ -1,5 +1,6 @@
 package io.actd.simulation.cluster;
 
+import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.environment.Disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,7 +34,7 @@ final class BlockFile {
     /**
      * Reads the next record; null if there is none, or if it is incomplete.
      *
-     * @throws IOException if the record is corrupt
+     * @throws CorruptStoreException if the record is corrupt
      */
     byte @Nullable [] next() throws IOException {
         var first = block(endBytes);
@@ -66,8 +67,8 @@ final class BlockFile {
         return block;
     }
 
-    private static IOException corrupt(long position, String reason) {
-        return new IOException("corrupt at byte " + position + ": " + reason);
+    private static CorruptStoreException corrupt(long position, String reason) {
+        return new CorruptStoreException("corrupt at byte " + position + ": " + reason);
     }
 
     /** Appends a record. It is durable only after {@link #sync}. */

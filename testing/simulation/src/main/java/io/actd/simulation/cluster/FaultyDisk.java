@@ -11,7 +11,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +32,8 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     private boolean ignoresSync;
     private SimulatedDisk.@Nullable Bit flippedBit;
     private boolean wasCorrupted;
+    private boolean hasDamagedStore;
+    private long busyUntilNanos;
     private int corruptByte;
     private Runnable restoreUnreadBit = () -> {};
     private int interruptedTransfers;
@@ -91,6 +92,12 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     @Override
     public void waitForSync() {
         queue.spend(faults.syncNanos(queue.now()));
+        busyUntilNanos = Math.max(busyUntilNanos, queue.now());
+    }
+
+    /** Returns whether a sync is in progress. The disk may then show changes that the process has yet to make. */
+    public boolean isSyncing() {
+        return queue.now() <= busyUntilNanos;
     }
 
     /** Replaces the disk by an empty one. */
@@ -215,18 +222,46 @@ public final class FaultyDisk implements SimulatedDisk.Time {
 
     // ---- corruption
 
+    /** Picks a place for this kind of damage. Returns null if there is no such file. */
+    public @Nullable FileDamage pick(FileDamage.Kind kind) {
+        boolean inEngine = kind == FileDamage.Kind.FLIPPED_BIT_IN_ENGINE;
+        var bit = disk.randomBit(
+                random, path -> inEngine ? path.endsWith(FileBackend.NAME) : isIn(BlobBackend.BLOBS, path));
+        return bit == null ? null : new FileDamage(kind, bit);
+    }
+
+    /** Damages the store, which the cluster must repair without an operator. */
+    public void damage(FileDamage damage) {
+        queue.trace().event(queue.now(), name, "damaged: " + damage);
+        damage.applyTo(disk);
+        hasDamagedStore = true;
+        wasCorrupted = true;
+    }
+
+    /** Returns true from {@link #damage} until {@link #onStoreHealed}. */
+    public boolean hasDamagedStore() {
+        return hasDamagedStore;
+    }
+
+    /** Records that the store is intact again. */
+    public void onStoreHealed() {
+        hasDamagedStore = false;
+    }
+
     /**
-     * Flips a random bit; call while no process runs. Returns false if there are no files, or a bit is already flipped.
+     * Flips a random bit outside the blob files; call while no process runs. Returns false if there are no files, or a bit is already flipped.
      *
-     * @param repairable whether peers can repair a value that is found damaged after the start. If not, the checkpoint is deleted, so that
-     *     the start reads all values
+     * @param alsoInEngine whether the bit may be in a file of the storage engine
      */
-    public boolean flipBit(boolean repairable) {
+    public boolean flipBit(boolean alsoInEngine) {
         if (isCorrupt()) return false;
         var checkpointBit = disk.randomBit(random, path -> isIn(SplitBackend.CHECKPOINT, path));
-        var bit = checkpointBit != null && random.nextInt(4) == 0 ? checkpointBit : disk.randomBit(random);
+        var bit = checkpointBit != null && random.nextInt(4) == 0
+                ? checkpointBit
+                : disk.randomBit(
+                        random,
+                        path -> !isIn(BlobBackend.BLOBS, path) && (alsoInEngine || !path.endsWith(FileBackend.NAME)));
         if (bit == null) return false;
-        if (!repairable && checkpointBit != null && isIn(BlobBackend.BLOBS, bit.file())) deleteCheckpoint(bit.file());
         flip(bit);
         flippedBit = bit;
         wasCorrupted = true;
@@ -270,18 +305,6 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         return parent != null && parent.endsWith(directory);
     }
 
-    private void deleteCheckpoint(Path blobFile) {
-        var directory = Objects.requireNonNull(blobFile.getParent()).resolveSibling(SplitBackend.CHECKPOINT);
-        disk.onEveryOperation((operation, path) -> {}); // the injected errors are only for the member
-        try {
-            for (var file : disk.list(directory)) disk.delete(directory.resolve(file));
-            if (disk.exists(directory)) disk.syncDirectory(directory);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        instrument(disk);
-    }
-
     private void flip(SimulatedDisk.Bit bit) {
         queue.trace().event(queue.now(), name, "flipped: " + bit);
         try {
@@ -291,7 +314,7 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         }
     }
 
-    /** Returns whether {@link #flipBit} has ever succeeded. A member may find the damage long after it has opened its files. */
+    /** Returns whether {@link #flipBit} or {@link #damage} has ever succeeded. A member may find the damage long after it has opened its files. */
     public boolean wasCorrupted() {
         return wasCorrupted;
     }
@@ -302,7 +325,7 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     }
 
     /**
-     * Records that a member has opened its files. A bit that is still flipped is harmless, or the scrub finds it, or
+     * Records that a member has opened its files. A bit that is still flipped is harmless, or
      * the checkers will find wrong data.
      */
     void onFilesOpened() {

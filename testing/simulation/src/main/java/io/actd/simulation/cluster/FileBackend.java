@@ -2,6 +2,7 @@ package io.actd.simulation.cluster;
 
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.testkit.MemoryBackend;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * have synced it. An incomplete last batch is dropped; any corruption is an error.
  */
 final class FileBackend implements Backend {
-    private static final String NAME = "records";
+    static final String NAME = "records";
     private static final long MIN_REWRITE_BYTES = 64 << 10;
     private static final int DELETED = -1;
     private static final List<Bucket> BUCKETS = List.of(Bucket.values());
@@ -45,15 +46,32 @@ final class FileBackend implements Backend {
             disk.syncDirectory(directory);
             if (!isNew) backend.load();
             return backend;
+        } catch (CorruptStoreException e) {
+            throw new CorruptStoreException("cannot open " + path + ": " + e.getMessage());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open " + path + ": " + e.getMessage(), e);
         }
     }
 
+    /** Returns the records of a database, without writing to the disk. */
+    static Backend read(Path directory, Disk disk) {
+        try (var file = disk.openReadOnly(directory.resolve(NAME))) {
+            var backend = new FileBackend(disk, directory, new BlockFile(file));
+            backend.replay();
+            return backend.records;
+        } catch (IOException e) {
+            throw new CorruptStoreException("cannot read " + directory + ": " + e.getMessage());
+        }
+    }
+
     private void load() throws IOException {
+        replay();
+        rewrite();
+    }
+
+    private void replay() throws IOException {
         for (var batch = file.next(); batch != null; batch = file.next())
             records.write(decode(ByteBuffer.wrap(batch)), true);
-        rewrite();
     }
 
     @Override

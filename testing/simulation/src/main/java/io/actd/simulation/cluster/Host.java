@@ -1,7 +1,7 @@
 package io.actd.simulation.cluster;
 
-import com.google.common.base.Throwables;
 import com.google.common.collect.Lists;
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
@@ -10,7 +10,6 @@ import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.UsageException;
-import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.persistence.testkit.SimulatedDisk.Operation;
 import io.actd.protocol.api.Member;
@@ -63,6 +62,9 @@ public final class Host {
             return ObservedJournal.NO_OP;
         }
 
+        /** Called for each event of the member. */
+        default void onEvent(Host host, MemberEvent event) {}
+
         /** Called when an injected I/O error fails a disk operation. */
         default void onDiskFailure(Host host, Operation operation, Path path) {}
 
@@ -102,11 +104,11 @@ public final class Host {
     private boolean lostState;
     private boolean ignoresDiskIdentity;
     private boolean smallBudgets;
+    private boolean cachesRecords = true;
     private long failuresAtStart;
     private long ioErrorsAtStart;
     private long diskErrorExits;
     long startsFromCheckpoint;
-    long damageFoundAfterStart;
 
     /**
      * Creates a stopped host with an empty disk, named after its member.
@@ -239,9 +241,8 @@ public final class Host {
         return startsFromCheckpoint;
     }
 
-    /** Returns how often such a member has found a damaged value after its start. */
-    public long damageFoundAfterStart() {
-        return damageFoundAfterStart;
+    void onEvent(MemberEvent event) {
+        listener.onEvent(this, event);
     }
 
     void trace(String event) {
@@ -362,6 +363,15 @@ public final class Host {
     /** Gives later processes so little memory for calls, proposals and responses that they shed load. */
     public void useSmallBudgets() {
         smallBudgets = true;
+    }
+
+    /** Makes later processes read every value from the disk, so that requests and entries meet its damage. */
+    public void disableRecordCache() {
+        cachesRecords = false;
+    }
+
+    boolean cachesRecords() {
+        return cachesRecords;
     }
 
     /** Starts later processes with an empty list of extensions. */
@@ -486,26 +496,16 @@ public final class Host {
             stop(ExitCause.STOPPED);
             return;
         }
-        if (exited.hasOpenedFiles() && isDamage(failure)) { // an entry has read a damaged value
-            stop(ExitCause.KILLED);
-            return;
-        }
         if (exited.hasOpenedFiles() && isLogRollback(failure)) { // corruption found earlier is left to the operator
             discardData();
             return;
         }
         exited.process().kill();
         disk.closeAll();
-        if (disk.ioErrors() > ioErrorsAtStart) diskErrorExits++;
+        if (hasHadIoErrors()) diskErrorExits++;
         boolean rejected =
                 disk.isCorrupt() && !exited.hasOpenedFiles() && !mayHaveFailedOnDisk(String.valueOf(failure));
         onProcessExit(rejected ? ExitCause.START_REJECTED : ExitCause.EXITED, failure);
-    }
-
-    private static boolean isDamage(@Nullable Throwable failure) {
-        return failure != null
-                && Throwables.getCausalChain(failure).stream()
-                        .anyMatch(cause -> cause instanceof CorruptStoreException);
     }
 
     private static boolean isLogRollback(@Nullable Throwable failure) {
@@ -572,6 +572,11 @@ public final class Host {
 
     boolean ignoresDiskIdentity() {
         return ignoresDiskIdentity;
+    }
+
+    /** Returns whether a random I/O error has hit the current process. */
+    public boolean hasHadIoErrors() {
+        return disk.ioErrors() > ioErrorsAtStart;
     }
 
     /** Returns how often the member exited after an I/O error; a full disk does not count. */

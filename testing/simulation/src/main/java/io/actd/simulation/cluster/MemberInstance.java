@@ -18,6 +18,7 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.identity.MarkerFile;
+import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalMetadata;
@@ -54,8 +55,6 @@ final class MemberInstance {
     private static final int SNAPSHOT_CHUNK_BYTES = 256;
 
     /** Small, so that the workload's records fill several files. */
-    private static final long SCRUB_NANOS = 500_000_000;
-
     private static final BlobBackend.Sizes BLOBS = new BlobBackend.Sizes(24, 2048, 8192);
 
     /** Roughly what a typical entry counts against the memory budget. */
@@ -96,6 +95,7 @@ final class MemberInstance {
         var memory = MemoryBudgets.ofHeap(1 << 30)
                 .withLimit(LogMemory.ENTRIES, host.config().catchupEntries() * ENTRY_BYTES / 2);
         if (random.nextBoolean()) memory = memory.withLimit(StateMachine.REPLACED_INDEX, 0);
+        if (!host.cachesRecords()) memory = memory.withLimit(MvccStore.CACHE, 0);
         if (host.hasSmallBudgets())
             memory = memory.withLimit(Budget.REQUESTS, SMALL_BUDGET_BYTES)
                     .withLimit(Budget.REPLIES, SMALL_BUDGET_BYTES)
@@ -269,6 +269,7 @@ final class MemberInstance {
     void run(MemberConfig config) {
         var walListener = host.onMemberStart(config);
         var extensions = setUpExtensions();
+        extensions.addMemberListener(host::onEvent);
         var dependencies = new MemberDependencies(
                 environment,
                 storage(),
@@ -301,11 +302,6 @@ final class MemberInstance {
         opened.complete(api);
         var store = api.state().store();
         if (store.isLoadedFromCheckpoint()) host.startsFromCheckpoint++;
-        if (store.isLoadedFromCheckpoint() && host.disk().isCorrupt()) {
-            process.after(SCRUB_NANOS, "scrubbed?", () -> {
-                if (api.state().isCorrupt()) host.damageFoundAfterStart++;
-            });
-        }
         host.disk().onFilesOpened();
         driver().onOpened(api);
         ready.thenRun(driver()::onCaughtUp);

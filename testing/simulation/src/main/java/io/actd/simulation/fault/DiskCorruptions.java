@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Flips bits on disks, one at a time, and acts as the operator when the member then fails to start: it replaces the
- * member if the cluster has enough other members, or restores the files.
+ * member if the cluster has enough other members, or restores the files. {@link DamagedStores} injects the damage that peers can repair.
  */
 public final class DiskCorruptions {
     private static final long MAX_REPAIR_NANOS = 2_000_000_000L;
@@ -72,7 +72,8 @@ public final class DiskCorruptions {
 
     /** Returns whether no disk is corrupt. */
     public boolean isIdle() {
-        return hosts.stream().noneMatch(host -> host.disk().isCorrupt());
+        return hosts.stream()
+                .noneMatch(host -> host.disk().isCorrupt() || host.disk().hasDamagedStore());
     }
 
     /** Returns whether the operator is repairing this host's files; the host must not be started meanwhile. */
@@ -96,24 +97,17 @@ public final class DiskCorruptions {
         if (busy || !host.isInService()) return;
         // Without a WAL, a corrupt identity counts as a lost disk, which two voters do not tolerate.
         if (host.isJoining() && hosts.stream().filter(Host::isInService).count() == 2) return;
-        // If every member had a damaged value, none could repair the others.
-        if (last != null && last.host.isInService() && !servesWithIntactStore(last.host)) return;
-        var api = host.api();
-        boolean repairable = api != null && api.state().membership().voters().size() >= 3;
+        boolean alone = hosts.stream().filter(Host::isInService).count() == 1;
         host.stop(cause);
-        if (host.disk().flipBit(repairable)) last = new Corruption(host, replace, asLearner, onStartRejected);
-    }
-
-    private static boolean servesWithIntactStore(Host host) {
-        var api = host.api();
-        return api != null && !api.state().isCorrupt();
+        if (host.disk().flipBit(alone)) last = new Corruption(host, replace, asLearner, onStartRejected);
     }
 
     /** Starts the repair of a member that failed to start with corrupt files. */
     public void onStartRejected(Host host) {
         var corruption = last;
-        if (corruption == null || corruption.host != host || corruption.stage == Stage.REPAIRING)
-            throw new IllegalStateException(host.name() + " is not corrupt, or is already being repaired");
+        if (corruption == null || corruption.host != host)
+            throw new IllegalStateException(host.name() + " is not corrupt");
+        if (corruption.stage == Stage.REPAIRING) return; // the end of another fault has started the host
         if (corruption.stage == Stage.REPAIRED) {
             onUnrecoverable.accept(host);
             return;
@@ -143,6 +137,7 @@ public final class DiskCorruptions {
     }
 
     private void repair(Corruption corruption) {
+        corruption.host.stop(ExitCause.KILLED);
         corruption.host.disk().flipBack();
         corruption.stage = Stage.REPAIRED;
         stability.onFaultEnded();

@@ -112,6 +112,11 @@ public record Fault(long atNanos, Kind kind, int host, long durationNanos, int a
         ADDRESSES_SWAPPED,
         /** All processes restart at new peer addresses. */
         ADDRESSES_CHANGED,
+        /**
+         * The host's store gets the kind of damage with this index, or soon after if the cluster could not heal it now. A running member
+         * scrubs its store after the duration.
+         */
+        STORE_DAMAGED,
         // Only with managed membership:
 
         /** The host loses power, and is not restarted. */

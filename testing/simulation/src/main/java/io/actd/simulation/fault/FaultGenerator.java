@@ -1,6 +1,7 @@
 package io.actd.simulation.fault;
 
 import io.actd.simulation.cluster.FailureDetector;
+import io.actd.simulation.cluster.FileDamage;
 import io.actd.simulation.fault.Fault.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,6 +124,19 @@ public final class FaultGenerator {
         return draw(kinds, random.nextLong(3_000_000_000L, 20_000_000_000L), hosts, duration, random);
     }
 
+    /** Returns, for one seed in four, rounds of damage in which each store may be hit, and a stopped member may fall behind. */
+    public static List<Fault> damagedStores(SplittableRandom random, int hosts, Duration duration) {
+        if (hosts < 2 || random.nextInt(4) != 0) return List.of();
+        var faults = new ArrayList<Fault>();
+        for (var off :
+                draw(List.of(Kind.OFF), random.nextLong(3_000_000_000L, 15_000_000_000L), hosts, duration, random)) {
+            if (random.nextBoolean()) faults.add(off);
+            for (int left = random.nextInt(1, 2 * hosts); left > 0; left--)
+                faults.add(of(Kind.STORE_DAMAGED, off.atNanos() + random.nextLong(500_000_000L), hosts, random));
+        }
+        return faults;
+    }
+
     /** Returns disk rollbacks, mixed with faults that do not change the leader. */
     public static List<Fault> diskRollbacks(SplittableRandom random, int members, Duration duration) {
         long meanGapNanos = 1_000_000_000L + random.nextLong(4_000_000_000L);
@@ -211,6 +225,7 @@ public final class FaultGenerator {
                     case DISK_ERRORS -> 1 << random.nextInt(10);
                     case DISK_FULL -> 1 << random.nextInt(17);
                     case FLIPPED_BIT -> random.nextInt(8);
+                    case STORE_DAMAGED -> random.nextInt(FileDamage.Kind.values().length);
                     case SLOW_DISK -> 1 << random.nextInt(12);
                     case CLOCK_JUMP -> random.nextInt(7200) - 3600;
                     case CLOCK_DRIFT -> random.nextInt(200) - 100;

@@ -77,7 +77,8 @@ public final class MemberChanges {
     }
 
     private boolean tryBegin(boolean possible) {
-        boolean degraded = hosts.stream().anyMatch(host -> host.disk().isCorrupt() || host.hasLostState());
+        boolean degraded = hosts.stream()
+                .anyMatch(host -> host.disk().isCorrupt() || host.disk().hasDamagedStore() || host.hasLostState());
         if (busy || degraded || !possible) return false;
         busy = true;
         stability.onFaultStarted();

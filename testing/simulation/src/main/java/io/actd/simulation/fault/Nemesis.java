@@ -2,6 +2,7 @@ package io.actd.simulation.fault;
 
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.simulation.check.StabilityTracker;
+import io.actd.simulation.cluster.FileDamage;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.Host.ExitCause;
 import io.actd.simulation.cluster.NetworkFaults;
@@ -62,6 +63,8 @@ public final class Nemesis {
 
     private static final String TORN_WRITE_FAILPOINT = "wal-after-write-before-sync";
     private static final int TORN_WRITE_ATTEMPTS = 3;
+    private static final int DAMAGE_ATTEMPTS = 8;
+    private static final long DAMAGE_RETRY_NANOS = 37_000_000L;
 
     private final List<Host> hosts;
     private final SimulatedNetwork network;
@@ -70,6 +73,7 @@ public final class Nemesis {
     private final MemberChanges changes;
     private final DiskCorruptions corruptions;
     private final LostDisks lostDisks;
+    private final DamagedStores damagedStores;
     private final VirtualProcess process;
     private final Map<Fault.Kind, Integer> effectiveFaults = new EnumMap<>(Fault.Kind.class);
     private final Map<String, Integer> crashes = new TreeMap<>();
@@ -90,7 +94,9 @@ public final class Nemesis {
             StabilityTracker stability,
             MemberChanges changes,
             DiskCorruptions corruptions,
-            LostDisks lostDisks) {
+            LostDisks lostDisks,
+            DamagedStores damagedStores) {
+        this.damagedStores = damagedStores;
         this.stability = stability;
         this.changes = changes;
         this.corruptions = corruptions;
@@ -187,6 +193,7 @@ public final class Nemesis {
             case DISK_ERRORS -> failDisk(host, fault);
             case DISK_FULL -> fillDisk(host, fault);
             case FLIPPED_BIT -> flipBit(host, fault);
+            case STORE_DAMAGED -> damageStore(host, fault, DAMAGE_ATTEMPTS);
             case DISK_LOST -> {
                 if (managed == null) lostDisks.lose(host, () -> count(fault));
                 else managed.begin(fault, host);
@@ -375,6 +382,18 @@ public final class Nemesis {
         int drawn = fault.argument();
         var cause = drawn % 2 == 0 ? ExitCause.POWER_LOST : ExitCause.KILLED;
         corruptions.flip(host, cause, drawn / 2 % 2 == 0, drawn / 4 % 2 == 0, () -> count(fault));
+    }
+
+    /** The fault ends with the scrub, so the repair must fit into the time in which a cluster recovers from any other fault. */
+    private void damageStore(Host host, Fault fault, int attempts) {
+        if (finished || attempts == 0) return;
+        var kind = FileDamage.Kind.values()[fault.argument()];
+        if (damagedStores.damage(host, kind)) {
+            count(fault);
+            undoAfter(fault, DamagedStores.dailyScrub(host, kind));
+        } else {
+            process.after(DAMAGE_RETRY_NANOS, "damage", () -> damageStore(host, fault, attempts - 1));
+        }
     }
 
     private static boolean jumpClock(Host host, int seconds) {

@@ -188,13 +188,6 @@ final class DurabilityScenarios {
                 .rounds(5_000, crashAt(0, RANDOM_HOST, "checkpoint-after-rename-before-dirsync", true))
                 .rounds(4_000, new Step(0, Kind.POWER_LOSS, RANDOM_HOST))
                 .requires(crash("checkpoint-after-chunks"), event(CoverageEvent.STARTED_FROM_CHECKPOINT));
-        all.add("scrub", "a value that the start does not read is damaged, and the member crashes during its repair")
-                .clients(4, Mix.WRITES, 15)
-                .rounds(
-                        5_000,
-                        new Step(0, Kind.FLIPPED_BIT, RANDOM_HOST, 0, 1),
-                        new Step(1_500, Kind.POWER_LOSS, RANDOM_HOST))
-                .requires(event(CoverageEvent.DAMAGE_FOUND_AFTER_START));
         all.add("D21", "a failing entry is rejected identically by all members, also on replay")
                 .members(5)
                 .clients(4, Mix.FAILING_TXNS, 30)

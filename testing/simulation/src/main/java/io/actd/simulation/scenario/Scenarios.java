@@ -15,6 +15,7 @@ public final class Scenarios {
     public static List<Scenario> all() {
         var scenarios = new Scenarios();
         DurabilityScenarios.addTo(scenarios);
+        DamageScenarios.addTo(scenarios);
         ReadScenarios.addTo(scenarios);
         WatchScenarios.addTo(scenarios);
         LeaseScenarios.addTo(scenarios);

@@ -54,6 +54,13 @@ class ScenariosTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"scrub", "damaged-values", "damaged-laggard", "lost-stores"})
+    @Tag("slow")
+    void damagedStores_healWithoutAnOperator(String name) {
+        scenario_meetsRequirementsWithoutViolations(name);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"one-survivor", "standby-fails", "demoted-leader", "scale-down"})
     void shortManagedScenario_meetsItsExpectations(String name) {
         assertEquals(List.of(), Simulation.run(Scenarios.named(name).plan(1)).violations());
