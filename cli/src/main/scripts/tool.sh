@@ -32,7 +32,7 @@ run() {
 
     # Short commands exit before C2 would pay off.
     jit=-XX:TieredStopAtLevel=1
-    case " $* " in *" snapshot "* | *" backup "* | *" import "* | *" export "* | *" --backup"*) jit= ;; esac
+    case " $* " in *" snapshot "* | *" backup "* | *" import "* | *" export "* | *" salvage "* | *" --backup"*) jit= ;; esac
 
     # Restoring a backup needs as much heap as a member. On a large host, the AOT cache still needs compressed references.
     heap="-XX:+UseSerialGC -XX:MaxRAMPercentage=50 -XX:+UseCompressedOops"

@@ -26,6 +26,7 @@ import picocli.CommandLine.ScopeType;
             ExportCommand.class,
             OfflineBackupCommands.class,
             OfflineDefragCommand.class,
+            SalvageCommand.class,
             VersionCommand.class,
             CompletionCommand.class,
             HelpCommand.class,

@@ -43,7 +43,7 @@ final class DataDirBuilder implements AutoCloseable {
         this.walDir = walDir == null ? null : walDir.toAbsolutePath().normalize();
     }
 
-    private static Path tempPath(Path path) {
+    static Path tempPath(Path path) {
         return path.resolveSibling(path.getFileName() + TEMP_SUFFIX);
     }
 

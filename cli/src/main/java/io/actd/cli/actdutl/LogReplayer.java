@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * every table is restored. It needs as much memory as a member.
  */
 final class LogReplayer implements AutoCloseable {
-    private static final long FLUSH_BYTES = 4 << 20;
+    static final long FLUSH_BYTES = 4 << 20;
     private static final int RECORDS_PER_STEP = 10_000;
     /** A store has the exact times of at least this many of its latest revisions. */
     private static final long EXACT_REVISIONS = 3000;
@@ -46,13 +46,18 @@ final class LogReplayer implements AutoCloseable {
     LogReplayer(BackupSeries series, SavedSnapshot snapshot, StoreBuilder store) {
         store.finish(); // writes the applied index
         this.backend = new BufferedBackend(store.flush(), DataDirBuilder.ENVIRONMENT.failpoints());
-        this.state = StateMachine.open(
+        this.state = open(backend);
+        this.changes = series.changes().isEmpty() ? null : series.changesAfter(snapshot);
+        this.events = new EventConverter(state);
+    }
+
+    /** Loads the state machine of a member with all extensions. */
+    static StateMachine open(BufferedBackend backend) {
+        return StateMachine.open(
                 backend,
                 DataDirBuilder.ENVIRONMENT,
                 StateMachine.Options.DEFAULTS.with(Extensions.state()),
                 revision -> ResponseHeader.newBuilder().setRevision(revision).build());
-        this.changes = series.changes().isEmpty() ? null : series.changesAfter(snapshot);
-        this.events = new EventConverter(state);
     }
 
     /** Returns the changes up to a restore point. */
@@ -144,13 +149,13 @@ final class LogReplayer implements AutoCloseable {
         long before = state.appliedRevision();
         state.apply(entry);
         progress.add(state.appliedRevision() - before);
-        if (state.bufferedBytes() > FLUSH_BYTES) flush();
+        if (state.bufferedBytes() > FLUSH_BYTES) flush(state, backend);
     }
 
     private void finish(RestorePoint target) {
         if (state.appliedRevision() < target.revision())
             throw CommandException.error("the backup ends before revision " + target.revision());
-        flush();
+        flush(state, backend);
     }
 
     /** Returns false if the next record was saved at a time that is not accepted, or if there is none. */
@@ -163,7 +168,7 @@ final class LogReplayer implements AutoCloseable {
     }
 
     /** Writes the buffered records, and then removes those that are compacted, so that a long log does not fill the disk. */
-    private void flush() {
+    static void flush(StateMachine state, BufferedBackend backend) {
         run(state.beginFlush());
         var store = state.store();
         for (var compaction = store.compactionRun(); compaction != null; compaction = store.compactionRun()) {

@@ -1,21 +1,11 @@
 package io.actd.cli.actdutl;
 
-import io.actd.persistence.identity.Incarnation;
-import io.actd.persistence.identity.MemberIds;
-import io.actd.persistence.mvcc.RevisionRecords;
-import io.actd.persistence.wal.WalMetadata;
-import io.actd.raft.HardState;
-import io.actd.statemachine.ConsistentIndex;
-import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.restore.StoreBuilder;
-import io.actd.statemachine.restore.WalTail;
 import io.actd.statemachine.snapshot.BoltSnapshot;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -59,22 +49,8 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
     private long writeTo(DataDirBuilder target, Future<byte[]> checked, Consumer<String> warnings) throws IOException {
         try (var store = target.newStore()) {
             long revision = laterChanges.addTo(store, copy(file, store));
-            var replayed = ConsistentIndex.read(store.flush()); // its index is 0 if no log was replayed
-            if (bumpRevision > 0) {
-                revision += bumpRevision;
-                RevisionRecords.bumpRevision(revision, store::put);
-            }
-            store.retainPlaceholder();
-            replaceMembers(store);
-            var snapshotMetadata = store.finish();
-            var owner = new WalMetadata(initialMembers.self(), initialMembers.clusterId());
-            var log = new WalTail(owner, new HardState(replayed.term(), 0, snapshotMetadata.index()), List.of())
-                    .inRecoveryTerm(DataDirBuilder.ENVIRONMENT.clock());
-            store.alarmWarnings().forEach(warnings);
-            store.close();
-            target.markRestored(initialMembers.marker());
-            target.finish(snapshotMetadata, log, incarnation(result(checked), replayed.index(), revision));
-            return revision;
+            long fingerprint = ByteBuffer.wrap(result(checked)).getLong();
+            return new NewMember(initialMembers, bumpRevision).finish(target, store, revision, fingerprint, warnings);
         }
     }
 
@@ -96,28 +72,5 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
         } catch (InterruptedException e) {
             throw new InterruptedIOException();
         }
-    }
-
-    /** Also overwrites the applied index, its term and the Raft configuration. */
-    private void replaceMembers(StoreBuilder store) {
-        var bootstrapped = initialMembers.store();
-        for (var named : StoreFile.BUCKETS) {
-            var bucket = named.bucket();
-            if (named.content() == NamedBucket.Content.MEMBERSHIP) store.removeIf(bucket, key -> true);
-            if (named.content() != NamedBucket.Content.DATA)
-                bootstrapped.forEach(bucket, (key, value) -> store.put(bucket, key, value));
-        }
-    }
-
-    /**
-     * Derives a distinct incarnation for each restored state: members of different incarnations reject each
-     * other's messages.
-     */
-    private Incarnation incarnation(byte[] sha256, long replayedIndex, long revision) {
-        long snapshot = ByteBuffer.wrap(sha256).getLong() + replayedIndex;
-        return new Incarnation(
-                MemberIds.cluster(List.of(initialMembers.clusterId(), snapshot, revision)),
-                System.currentTimeMillis(),
-                Map.of());
     }
 }

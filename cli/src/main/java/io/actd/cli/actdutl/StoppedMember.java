@@ -1,5 +1,6 @@
 package io.actd.cli.actdutl;
 
+import com.google.common.io.Closer;
 import io.actd.cli.common.CommandException;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendFactory;
@@ -8,9 +9,15 @@ import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalRecovery;
 import io.actd.persistence.wal.WalWriteException;
 import io.actd.statemachine.snapshot.StoreDirectories;
+import java.io.Closeable;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,14 +26,55 @@ import org.jspecify.annotations.Nullable;
  * @param walDir null if it is within the data directory
  */
 record StoppedMember(Path dataDir, @Nullable Path walDir) {
-    WalRecovery readWal() {
-        var wal = walDir == null ? dataDir.resolve("member").resolve("wal") : walDir;
-        if (!Files.isDirectory(wal)) {
-            throw CommandException.error(wal + " does not exist: " + dataDir + " is not an actd data directory");
+    Path wal() {
+        return walDir == null ? dataDir.resolve("member").resolve("wal") : walDir;
+    }
+
+    /** Returns the directories of its stores, the oldest first. */
+    List<Path> stores() throws IOException {
+        return DamagedFiles.list(dataDir.resolve("member").resolve("snap"), "db(-[0-9a-f]{16})?");
+    }
+
+    /** Fails if the member is running, and otherwise keeps it from opening its store until the result is closed. Writes nothing. */
+    Closeable lock() throws IOException {
+        requireNotEtcd();
+        var files = new ArrayList<>(DamagedWal.segments(wal()));
+        if (files.isEmpty() && stores().isEmpty())
+            throw CommandException.error(dataDir + " is not an actd data directory");
+        for (var store : stores()) files.addAll(DamagedFiles.list(store, "LOCK"));
+        var locks = Closer.create();
+        try {
+            for (var file : files) {
+                if (!tryLock(locks.register(FileChannel.open(file))))
+                    throw CommandException.error("the member of " + dataDir + " is running: stop it first");
+            }
+            return locks;
+        } catch (IOException | RuntimeException e) {
+            locks.close();
+            throw e;
         }
+    }
+
+    private static boolean tryLock(FileChannel file) throws IOException {
+        try {
+            return file.tryLock(0, Long.MAX_VALUE, true) != null;
+        } catch (OverlappingFileLockException heldByThisProcess) {
+            return false;
+        }
+    }
+
+    private void requireNotEtcd() {
         if (Files.isRegularFile(dataDir.resolve("member").resolve("snap").resolve("db"))) {
             throw CommandException.error(dataDir + " is the data directory of a member of etcd: use etcdutl");
         }
+    }
+
+    WalRecovery readWal() {
+        var wal = wal();
+        if (!Files.isDirectory(wal)) {
+            throw CommandException.error(wal + " does not exist: " + dataDir + " is not an actd data directory");
+        }
+        requireNotEtcd();
         return readWal(wal);
     }
 

@@ -4,6 +4,7 @@
  * <pre>
  *   snapshot restore   snapshot of etcd or actd ──▶ data directory of a new cluster
  *   backup restore     snapshot and changes     ──▶ the same, at any point in time
+ *   salvage            damaged data directory   ──▶ the same, without what is lost
  *   import             data directory of etcd   ──▶ of actd      the member keeps its id
  *   export             data directory of actd   ──▶ of etcd      the same
  * </pre>

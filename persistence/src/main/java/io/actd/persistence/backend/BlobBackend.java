@@ -51,7 +51,7 @@ public final class BlobBackend implements Backend {
     private @Nullable RuntimeException failure;
 
     /** Opens the blob files in the directory of a store, and takes ownership of the database. Blocking I/O. */
-    BlobBackend(Backend database, Environment environment, Path store, Sizes sizes) {
+    public BlobBackend(Backend database, Environment environment, Path store, Sizes sizes) {
         this.database = database;
         this.files = new BlobFiles(environment.disk(), store.resolve(BLOBS));
         this.sizes = sizes;

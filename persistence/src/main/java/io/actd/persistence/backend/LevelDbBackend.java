@@ -128,7 +128,7 @@ public final class LevelDbBackend implements Backend {
      * @param disk used only to query free space and to sync the directory
      * @param requested if empty, the engine that created the store, or the platform's default for a new store
      */
-    static LevelDbBackend open(Path directory, Clock clock, Disk disk, Optional<StorageEngine> requested) {
+    public static LevelDbBackend open(Path directory, Clock clock, Disk disk, Optional<StorageEngine> requested) {
         var creator = StorageEngine.of(directory.toFile());
         var engine = requested.or(() -> creator).orElseGet(StorageEngine::platformDefault);
         if (creator.isPresent() && creator.get() != engine) {

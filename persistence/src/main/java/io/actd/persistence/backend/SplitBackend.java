@@ -58,7 +58,7 @@ public final class SplitBackend implements Backend {
      * The key of the last accepted compaction in bucket {@code meta}. The revisions database gets a copy of that record
      * with its deletions, in bucket {@code cluster}: that sorts before the revisions, so new tables do not overlap it.
      */
-    private static final byte[] COMPACTION = RecordCodec.utf8("scheduledCompactRev");
+    public static final byte[] COMPACTION = RecordCodec.utf8("scheduledCompactRev");
 
     private static final int DELETIONS_PER_WRITE = 10_000;
 
@@ -69,10 +69,10 @@ public final class SplitBackend implements Backend {
      * @param stored false if that record does not exist, for example after a compaction deleted it
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Watermark(byte[] newest, boolean stored) {
+    public record Watermark(byte[] newest, boolean stored) {
         private static final byte[] KEY = {(byte) 0xff};
 
-        static Watermark read(Backend main) {
+        public static Watermark read(Backend main) {
             var record = main.get(Bucket.KEY, KEY);
             if (record == null) return new Watermark(FIRST, false);
             return new Watermark(Arrays.copyOfRange(record, 1, record.length), record[0] != 0);

@@ -13,6 +13,7 @@ import io.actd.persistence.mvcc.KeyChange.RunWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -20,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -97,6 +99,17 @@ public final class IndexCheckpoint {
     private static int checksumOf(BufferedBackend backend, byte[] recordKey) {
         try (var record = backend.stored().scan(Bucket.KEY, recordKey, RecordCodec.successor(recordKey))) {
             return record.next() ? (int) record.digest() : 0;
+        }
+    }
+
+    /** Passes on the changes in the intact segments of a closed store's checkpoint. Returns their revision, or -1 if there are none. */
+    public static long read(Disk disk, Path directory, Consumer<KeyChange> changes) throws IOException {
+        try (var file = new CheckpointFile(disk.openReadOnly(directory.resolve(NAME)))) {
+            var intact = file.verify();
+            for (var segment : intact) {
+                for (var run = new KeyChange.RunReader(file.chunks(segment)); run.next(); ) changes.accept(run.current);
+            }
+            return intact.isEmpty() ? -1 : intact.getLast().trailer().revision();
         }
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param recordBytes 0 for a deletion
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record KeyChange(
+public record KeyChange(
         byte[] key, long main, int sub, int recordBytes, int liveBytes, long createRevision, long version, long lease) {
     private static final byte[] NO_KEY = {};
 

@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
  * Encodes the keys of bucket {@code key}: {@code main '_' sub} as 8-byte big-endian numbers, with a trailing {@code t}
  * for a tombstone (spec FM-65).
  */
-final class RevisionKeys {
+public final class RevisionKeys {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final int SUB_OFFSET = 9;
     static final int PUT_LENGTH = 17;
@@ -16,11 +16,11 @@ final class RevisionKeys {
 
     private RevisionKeys() {}
 
-    static byte[] put(long main, int sub) {
+    public static byte[] put(long main, int sub) {
         return fill(new byte[PUT_LENGTH], main, sub);
     }
 
-    static byte[] tombstone(long main, int sub) {
+    public static byte[] tombstone(long main, int sub) {
         var key = fill(new byte[TOMBSTONE_LENGTH], main, sub);
         key[PUT_LENGTH] = 't';
         return key;
@@ -44,15 +44,15 @@ final class RevisionKeys {
         return main(key) >= 0 && key[SUB_OFFSET - 1] == '_' && sub >= 0 && sub <= Integer.MAX_VALUE;
     }
 
-    static long main(byte[] key) {
+    public static long main(byte[] key) {
         return (long) LONG.get(key, 0);
     }
 
-    static int sub(byte[] key) {
+    public static int sub(byte[] key) {
         return Math.toIntExact((long) LONG.get(key, SUB_OFFSET));
     }
 
-    static boolean isTombstone(byte[] key) {
+    public static boolean isTombstone(byte[] key) {
         return key.length > PUT_LENGTH && key[PUT_LENGTH] == 't';
     }
 }

@@ -9,25 +9,25 @@ import java.util.zip.CRC32C;
  * <p>The JDK's class cannot be seeded. But an update with four bytes is a bijection on its 32-bit state, so for every
  * value there are four bytes that lead to it from the initial state. Feeding those first has the effect of a seed.
  */
-final class Crc32c {
+public final class Crc32c {
     private static final int POLYNOMIAL = 0x82F63B78;
     private static final int START = 0xFFFFFFFF;
 
     private final CRC32C crc = new CRC32C();
 
     /** Resumes from a finished checksum; 0 is the checksum of no bytes. */
-    void startFrom(int value) {
+    public void startFrom(int value) {
         crc.reset();
         if (value == 0) return;
         int seed = unshift(~value, 32) ^ START;
         for (int i = 0; i < 32; i += 8) crc.update(seed >>> i);
     }
 
-    void update(byte[] bytes, int from, int length) {
+    public void update(byte[] bytes, int from, int length) {
         crc.update(bytes, from, length);
     }
 
-    int value() {
+    public int value() {
         return (int) crc.getValue();
     }
 

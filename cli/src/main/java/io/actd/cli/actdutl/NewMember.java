@@ -1,0 +1,70 @@
+package io.actd.cli.actdutl;
+
+import io.actd.persistence.identity.Incarnation;
+import io.actd.persistence.identity.MemberIds;
+import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.wal.WalMetadata;
+import io.actd.raft.HardState;
+import io.actd.statemachine.ConsistentIndex;
+import io.actd.statemachine.NamedBucket;
+import io.actd.statemachine.restore.StoreBuilder;
+import io.actd.statemachine.restore.WalTail;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Turns a filled store into a member of a new cluster (spec FM-82).
+ *
+ * @param bumpRevision the number to add to the revision
+ */
+record NewMember(InitialMembers initialMembers, long bumpRevision) {
+    /**
+     * Closes the store, completes the directory, and returns the new revision.
+     *
+     * @param fingerprint identifies the source of the store's records
+     */
+    long finish(DataDirBuilder target, StoreBuilder store, long revision, long fingerprint, Consumer<String> warnings)
+            throws IOException {
+        var replayed = ConsistentIndex.read(store.flush()); // its index is 0 if no log was replayed
+        if (bumpRevision > 0) {
+            revision += bumpRevision;
+            RevisionRecords.bumpRevision(revision, store::put);
+        }
+        store.retainPlaceholder();
+        replaceMembers(store);
+        var snapshotMetadata = store.finish();
+        var owner = new WalMetadata(initialMembers.self(), initialMembers.clusterId());
+        var log = new WalTail(owner, new HardState(replayed.term(), 0, snapshotMetadata.index()), List.of())
+                .inRecoveryTerm(DataDirBuilder.ENVIRONMENT.clock());
+        store.alarmWarnings().forEach(warnings);
+        store.close();
+        target.markRestored(initialMembers.marker());
+        target.finish(snapshotMetadata, log, incarnation(fingerprint, replayed.index(), revision));
+        return revision;
+    }
+
+    /** Also overwrites the applied index, its term and the Raft configuration. */
+    private void replaceMembers(StoreBuilder store) {
+        var bootstrapped = initialMembers.store();
+        for (var named : StoreFile.BUCKETS) {
+            var bucket = named.bucket();
+            if (named.content() == NamedBucket.Content.MEMBERSHIP) store.removeIf(bucket, key -> true);
+            if (named.content() != NamedBucket.Content.DATA)
+                bootstrapped.forEach(bucket, (key, value) -> store.put(bucket, key, value));
+        }
+    }
+
+    /**
+     * Derives a distinct incarnation for each restored state: members of different incarnations reject each
+     * other's messages.
+     */
+    private Incarnation incarnation(long fingerprint, long replayedIndex, long revision) {
+        long snapshot = fingerprint + replayedIndex;
+        return new Incarnation(
+                MemberIds.cluster(List.of(initialMembers.clusterId(), snapshot, revision)),
+                System.currentTimeMillis(),
+                Map.of());
+    }
+}
