@@ -1,8 +1,8 @@
 package io.actd.persistence.wal;
 
-import io.actd.persistence.environment.Disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.util.Arrays;
 
 /** A sliding read buffer over a file. */
@@ -10,19 +10,19 @@ final class FileWindow {
     private static final int WINDOW_BYTES = 256 * 1024;
     private static final byte[] ZEROS = new byte[WINDOW_BYTES];
 
-    private final DiskFile file;
+    private final Segment segment;
     private final long size;
     private byte[] window = new byte[WINDOW_BYTES];
     private long windowOffset;
     private int windowLength;
 
-    FileWindow(DiskFile file) throws IOException {
-        this(file, file.size());
+    FileWindow(Segment segment) throws IOException {
+        this(segment, segment.file().size());
     }
 
     /** Reads the file as if it ended at {@code size}. */
-    FileWindow(DiskFile file, long size) {
-        this.file = file;
+    FileWindow(Segment segment, long size) {
+        this.segment = segment;
         this.size = size;
     }
 
@@ -40,11 +40,22 @@ final class FileWindow {
         if (from >= windowOffset && from + length <= windowOffset + windowLength) return (int) (from - windowOffset);
         if (length > window.length) window = new byte[length];
         int requested = (int) Math.min(window.length, size - from);
-        if (!file.readFully(ByteBuffer.wrap(window, 0, requested), from))
-            throw new IOException("file became shorter while read");
+        windowLength = 0; // in case the read fails
+        if (!read(from, requested)) throw new IOException("file became shorter while read");
         windowOffset = from;
         windowLength = requested;
         return 0;
+    }
+
+    /** An unreadable sector has lost its records, just as one with a wrong checksum has. */
+    private boolean read(long from, int length) throws ClosedChannelException {
+        try {
+            return segment.file().readFully(ByteBuffer.wrap(window, 0, length), from);
+        } catch (ClosedChannelException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new CorruptWalException(segment.path(), from, "cannot read " + length + " bytes: " + e.getMessage());
+        }
     }
 
     /** Returns true if the range has only zeros. Bytes past the end count as zero. */

@@ -30,6 +30,8 @@ final class SegmentReader {
         record Torn(long offset, String reason) implements ReadResult {}
     }
 
+    private static final long LENGTH_MASK = 0x00FF_FFFF_FFFF_FFFFL;
+
     private final Path path;
     private final FileWindow file;
     private final Crc32c crc;
@@ -47,7 +49,7 @@ final class SegmentReader {
      * @param firstSegment true for the oldest remaining segment, whose header seeds the checksum
      */
     SegmentReader(Segment segment, Crc32c crc, boolean firstSegment, boolean lastSegment) throws IOException {
-        this(segment.path(), new FileWindow(segment.file()), crc, firstSegment, lastSegment);
+        this(segment.path(), new FileWindow(segment), crc, firstSegment, lastSegment);
     }
 
     /**
@@ -58,7 +60,7 @@ final class SegmentReader {
      * @param crc the WAL's checksum up to {@code offset}
      */
     SegmentReader(Segment segment, long sizeBytes, long offset, Crc32c crc, boolean firstSegment) {
-        this(segment.path(), new FileWindow(segment.file(), sizeBytes), crc, firstSegment, false);
+        this(segment.path(), new FileWindow(segment, sizeBytes), crc, firstSegment, false);
         this.offset = offset;
     }
 
@@ -74,16 +76,12 @@ final class SegmentReader {
         long left = file.size() - offset;
         if (left == 0) return new ReadResult.End(offset);
         if (left < RecordFrame.WORD_BYTES) return tornOrCorrupt(true, "the file ends inside the length word");
-        int at = file.load(offset, RecordFrame.WORD_BYTES);
-        long word = ByteBuffer.wrap(file.bytes(), at, RecordFrame.WORD_BYTES)
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .getLong();
-        if (offset == restoredWordAt) word = restoredWord;
+        long word = offset == restoredWordAt ? restoredWord : wordAt(offset);
         if (word == 0) return end();
-        long length = word & 0x00FF_FFFF_FFFF_FFFFL;
+        long length = word & LENGTH_MASK;
         int padding = RecordFrame.padding(length);
-        // FM-9: the length determines the top byte, and a crash never tears the word itself
-        if (word >>> 56 != (padding == 0 ? 0 : 0x80 | padding)) {
+        // A crash never tears the word itself.
+        if (!isWellFormed(word)) {
             throw corruption("length word " + Long.toHexString(word) + " is malformed");
         }
         left -= RecordFrame.WORD_BYTES;
@@ -217,6 +215,51 @@ final class SegmentReader {
             return true;
         }
         return false;
+    }
+
+    /**
+     * Checks that a crash can explain the data after the last valid record. A batch with entries is durable before the next one is
+     * written, and its hard state follows its entries. So if an entry, a hard state and another entry follow, the gap was once durable.
+     */
+    void requireOnlyOneBatchFollows() throws IOException {
+        if (file.size() - offset < RecordFrame.WORD_BYTES) return;
+        boolean entrySeen = false;
+        boolean batchEnded = false;
+        // The payloads of records are skipped, because a client's value may look like records.
+        for (long at = afterRecord(offset); at + RecordFrame.WORD_BYTES <= file.size(); ) {
+            int type = typeAt(at);
+            if (batchEnded && type == RecordFrame.ENTRY)
+                throw corruption("a later batch follows at byte " + at + ", so this is not a torn write");
+            entrySeen |= type == RecordFrame.ENTRY;
+            batchEnded |= entrySeen && type == RecordFrame.STATE;
+            at = type == 0 ? at + RecordFrame.WORD_BYTES : afterRecord(at);
+        }
+    }
+
+    /** Returns the type of the record with a well-formed envelope at this position, or 0 if there is none. */
+    private int typeAt(long position) throws IOException {
+        long word = wordAt(position);
+        long length = word & LENGTH_MASK;
+        if (length == 0 || !isWellFormed(word) || afterRecord(position) > file.size()) return 0;
+        int front = (int) Math.min(length, RecordParser.MAX_HEADER_BYTES);
+        int at = file.load(position + RecordFrame.WORD_BYTES, front);
+        return parser.parse(file.bytes(), at, front, length) ? parser.type() : 0;
+    }
+
+    private long afterRecord(long position) throws IOException {
+        long length = wordAt(position) & LENGTH_MASK;
+        return position + RecordFrame.WORD_BYTES + length + RecordFrame.padding(length);
+    }
+
+    private long wordAt(long position) throws IOException {
+        int at = file.load(position, RecordFrame.WORD_BYTES);
+        return ByteBuffer.wrap(file.bytes()).order(ByteOrder.LITTLE_ENDIAN).getLong(at);
+    }
+
+    /** The length determines the top byte of its word (spec FM-9). */
+    private static boolean isWellFormed(long word) {
+        int padding = RecordFrame.padding(word & LENGTH_MASK);
+        return word >>> 56 == (padding == 0 ? 0 : 0x80 | padding);
     }
 
     private long start() {

@@ -85,6 +85,7 @@ final class WalOpener {
         try {
             openAll(segments, true);
             var scanResult = scanNeeded(segments, options);
+            if (!scanResult.zeroFilled()) requireTornWrite(scanResult.segment(), scanResult.endBytes());
             var recovery = replay.finish(scanResult.endBytes());
             var tail = scanResult.segment();
             while (!segments.getLast().equals(tail)) setAside(segments.removeLast());
@@ -98,6 +99,11 @@ final class WalOpener {
         } finally {
             if (!opened) closeAll(segments);
         }
+    }
+
+    /** Only for a locked WAL. A reader of a WAL that is being written may see later batches after its end. */
+    private void requireTornWrite(Segment tail, long endBytes) throws IOException {
+        new SegmentReader(tail, tail.file().size(), endBytes, crc, false).requireOnlyOneBatchFollows();
     }
 
     private void openAll(List<Segment> into, boolean forWriting) throws IOException {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A torn tail is truncated, and all other corruption is reported with its location (scenarios D12, D15). */
 class WalCorruptionTest {
@@ -73,6 +74,33 @@ class WalCorruptionTest {
         assertArrayEquals(corrupted, fixture.content(Path.of(first + ".broken")));
         assertEquals(SMALL.segmentBytes(), fixture.content(first).length);
         assertEquals(0, endOf(Arrays.copyOfRange(fixture.content(first), 512, 8192)), "zeroed behind");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {24, 46, 110, 700})
+    void lostSectorBeforeLaterBatches_isNotFromACrash(int payloadBytes) throws IOException {
+        try (var wal = fixture.create(SMALL)) {
+            for (int i = 1; endOf(fixture.content(first)) < 7000; i++)
+                wal.append(batch(new HardState(1, 7, i - 1), entry(1, i, payloadBytes)));
+        }
+        var whole = fixture.content(first);
+        for (int sector = 512; sector < 4096; sector += 512) {
+            fixture.overwrite(first, 0, whole);
+            fixture.overwrite(first, sector, new byte[512]);
+            var before = fixture.content(first);
+            assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
+            assertArrayEquals(before, fixture.content(first), "nothing is changed");
+        }
+    }
+
+    @Test
+    void unreadableSegment_isCorruption() {
+        fixture.create(SMALL).close();
+        fixture.disk.onEveryOperation((operation, path) -> {
+            if (operation == SimulatedDisk.Operation.READ) throw new IOException("Input/output error");
+        });
+        var failure = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
+        assertTrue(failure.reason().contains("Input/output error"), failure.reason());
     }
 
     @Test

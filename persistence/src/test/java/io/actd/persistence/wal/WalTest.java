@@ -80,7 +80,7 @@ class WalTest {
             try {
                 Wal.create(its.environment, DIRECTORY, METADATA, SMALL, initial).close();
                 made++;
-            } catch (WalWriteException ended) {
+            } catch (WalWriteException | CorruptWalException ended) {
                 assertTrue(steps < 100, "it ends for ever");
             }
             its.disk.onEveryOperation((operation, path) -> {});
