@@ -55,7 +55,9 @@ public enum StorageEngine {
     /** Returns the engine that created the store in a directory, or empty if there is no store. */
     static Optional<StorageEngine> of(File directory) {
         if (!new File(directory, "CURRENT").exists()) return Optional.empty();
-        return Optional.of(new File(directory, "IDENTITY").exists() ? ROCKSDB : LEVELDB);
+        // Only RocksDB writes these files, and it can do without each of them.
+        var ofRocksDb = directory.list((parent, name) -> name.equals("IDENTITY") || name.startsWith("OPTIONS-"));
+        return Optional.of(ofRocksDb != null && ofRocksDb.length > 0 ? ROCKSDB : LEVELDB);
     }
 
     @Override
