@@ -2,6 +2,7 @@ package io.actd.actors;
 
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
+import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
@@ -11,6 +12,7 @@ import io.actd.persistence.wal.WalMetadata;
 import io.actd.persistence.wal.WalOptions;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
+import io.actd.raft.LogRollbackException;
 import io.actd.raft.Payload;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.cluster.ConfChanges;
@@ -18,6 +20,7 @@ import io.actd.statemachine.range.ResponseHeaders;
 import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.concurrent.Executor;
 
@@ -51,6 +54,7 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
             throw new UncheckedIOException("cannot create " + snapDir, e);
         }
         boolean restart = Wal.exists(disk, config.walDir());
+        if (restart && config.start() != MemberConfig.Start.FORCE_NEW_CLUSTER) requireIdentity(disk, config.walDir());
         var identity = DiskIdentity.of(environment, config.walDir());
         var wal = restart ? Wal.open(environment, config.walDir(), options) : createLog(config, environment, options);
         StateMachine state = null;
@@ -78,6 +82,19 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
                 throw failure;
             }
         }
+    }
+
+    /** Only the identity file has the incarnation. A member that made up a new one would be rejected by its peers forever. */
+    private static void requireIdentity(Disk disk, Path walDir) {
+        var file = DiskIdentity.file(walDir);
+        if (disk.exists(file)) return;
+        var log = Wal.read(disk, walDir);
+        var members = log.snapshot().membership();
+        long changes = log.entries().stream()
+                .filter(entry -> entry.type() == Entry.Type.CONF_CHANGE)
+                .count();
+        boolean alone = members.voters().size() + members.learners().size() + changes == 1;
+        if (!alone) throw new LogRollbackException(file + " is missing");
     }
 
     /**

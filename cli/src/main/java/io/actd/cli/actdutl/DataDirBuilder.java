@@ -83,7 +83,7 @@ final class DataDirBuilder implements AutoCloseable {
      * Writes the WAL, syncs everything, and renames the directory to its final name.
      *
      * @param snapshotMetadata the last entry that the store has applied
-     * @param incarnation the cluster incarnation; null if the first start determines it, or the directory is for etcd
+     * @param incarnation the cluster incarnation; null if the directory is for etcd
      */
     void finish(SnapshotMetadata snapshotMetadata, WalTail log, @Nullable Incarnation incarnation) throws IOException {
         var disk = ENVIRONMENT.disk();

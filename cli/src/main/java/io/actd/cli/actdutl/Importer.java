@@ -1,6 +1,7 @@
 package io.actd.cli.actdutl;
 
 import io.actd.cli.common.CommandException;
+import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.wal.WalRecovery;
 import io.actd.protocol.api.Member;
 import io.actd.raft.SnapshotMetadata;
@@ -44,7 +45,7 @@ record Importer(Path dataDir, @Nullable Path walDir) {
                 }
                 // If etcd is running, its WAL may have grown since the first read, which is harmless.
                 var tail = WalTail.after(applied.index(), readWal(wal, etcd));
-                created.finish(applied, tail.inRecoveryTerm(DataDirBuilder.ENVIRONMENT.clock()), null);
+                created.finish(applied, tail.inRecoveryTerm(DataDirBuilder.ENVIRONMENT.clock()), Incarnation.legacy(tail.owner().clusterId()));
                 return applied.index();
             }
         }

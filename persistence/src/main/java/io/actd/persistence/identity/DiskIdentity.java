@@ -14,6 +14,7 @@ import io.actd.persistence.wal.Wal;
 import io.actd.raft.LogRollbackException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -81,10 +82,10 @@ public record DiskIdentity(
     /**
      * Returns the identity of the disk with this WAL directory, and durably creates one if there is none. Blocking I/O.
      *
-     * @throws LogRollbackException if there is a WAL and the identity file is corrupt
+     * @throws LogRollbackException if there is a WAL and the identity file is corrupt or unreadable
      */
     public static DiskIdentity of(Environment environment, Path walDir) {
-        var existing = read(environment.disk(), walDir);
+        var existing = load(environment.disk(), walDir);
         if (!Wal.exists(environment.disk(), walDir)) {
             if (existing != null && !existing.used) return existing;
             return generate(environment, null).write(environment, walDir);
@@ -131,14 +132,29 @@ public record DiskIdentity(
         return id == 0 ? 1 : id;
     }
 
-    private static Path file(Path walDir) {
+    /** Returns the path of the identity file that belongs to this WAL directory. */
+    public static Path file(Path walDir) {
         return walDir.toAbsolutePath().resolveSibling(NAME);
     }
 
     /** Returns the stored identity, or null if the file is missing or corrupt. Blocking I/O. */
     public static @Nullable DiskIdentity read(Disk disk, Path walDir) {
+        try {
+            return load(disk, walDir);
+        } catch (LogRollbackException unreadable) {
+            return null;
+        }
+    }
+
+    private static @Nullable DiskIdentity load(Disk disk, Path walDir) {
         var path = file(walDir);
-        return disk.exists(path) ? parse(TextFiles.read(disk, path)) : null;
+        try {
+            return disk.exists(path) ? parse(TextFiles.read(disk, path)) : null;
+        } catch (UncheckedIOException e) {
+            // A file that cannot be opened, for example for lack of permission, is not damaged.
+            if (e.getCause() instanceof FileSystemException || !Wal.exists(disk, walDir)) throw e;
+            throw new LogRollbackException(path + " cannot be read: " + e.getCause());
+        }
     }
 
     private static @Nullable DiskIdentity parse(String text) {

@@ -48,7 +48,7 @@ public record WalTail(WalMetadata owner, HardState hardState, List<Entry> entrie
      * Durably creates a WAL with these entries. Blocking I/O.
      *
      * @param applied the last entry that the store has applied
-     * @param incarnation the cluster incarnation; null if the first start determines it, or the WAL is for etcd
+     * @param incarnation the cluster incarnation; null if the WAL is for etcd
      */
     public void writeTo(
             Environment environment, Path walDir, SnapshotMetadata applied, @Nullable Incarnation incarnation) {
