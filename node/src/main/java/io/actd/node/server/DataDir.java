@@ -13,6 +13,7 @@ import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.persistence.wal.WalWriteException;
+import io.actd.raft.LogRollbackException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -157,6 +158,15 @@ final class DataDir {
     static void checkRestored(Disk disk, NodeConfig config) throws ConfigException {
         var restored = MarkerFile.RESTORED.read(disk, config.dataDir());
         if (restored.isPresent()) InitialCluster.checkRestored(config, restored.get());
+    }
+
+    /** For a start without a WAL. A store is created after its WAL, so it shows that this is not the first start. */
+    static void requireNoStore(NodeConfig config) throws StartupException {
+        var snapDir = config.dataDir().resolve("member").resolve("snap");
+        var stores = snapDir.toFile().list((parent, name) -> name.startsWith("db"));
+        if (stores == null || stores.length == 0) return;
+        throw StartupException.because(
+                new LogRollbackException("there is a store in " + snapDir + ", but no WAL in " + config.walDir()));
     }
 
     /** Returns the metadata of the WAL if one exists, in which case this is a restart (spec OP-32, OP-37). */

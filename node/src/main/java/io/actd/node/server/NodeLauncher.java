@@ -103,6 +103,7 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
                 ? Optional.empty()
                 : DataDir.readWalMetadata(new SystemDisk(), given.walDir());
         if (wal.isPresent()) DataDir.checkRestored(new SystemDisk(), given);
+        else if (wanted instanceof StartMode.First && !given.bootstrap().forceNew()) DataDir.requireNoStore(given);
         var config = wal.isPresent() ? given : withDiscoveredMembers(given);
         var security = Security.open(config);
         // A member that has a WAL ignores the bootstrap flags (spec OP-32).

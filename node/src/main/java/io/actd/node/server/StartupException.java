@@ -33,7 +33,8 @@ public final class StartupException extends Exception {
                 getMessage() + "; the files are damaged, or were copied while the member was writing. Move the data"
                         + " directory aside. Then, if other members have the data, start this member with all of them in"
                         + " --initial-cluster. Otherwise restore a backup with \"actdutl snapshot restore\", or a copy that"
-                        + " was taken while the member was stopped",
+                        + " was taken while the member was stopped, or save the intact data with"
+                        + " \"actdutl salvage --data-dir DIR --output-dir NEW_DIR\"",
                 this);
     }
 

@@ -254,7 +254,7 @@ class DataDirCopyTest {
                 member.put(1);
                 member.verify();
             } catch (StartupException e) {
-                assertTrue(e.getMessage().contains("actdutl snapshot restore"), e::getMessage);
+                assertTrue(e.getMessage().contains("actdutl salvage"), e::getMessage);
             }
         }
     }
@@ -274,6 +274,22 @@ class DataDirCopyTest {
         assertStartsAt(11, flags, 1);
         flags.remove("force-new-cluster");
         assertStartsAt(12, flags, 1);
+    }
+
+    /** A new WAL has all of its entries, so the member would rebuild the damaged store as an empty one. */
+    @Test
+    void walMissingAndStoreDamaged_isRefusedAndUnchanged() throws Exception {
+        var flags = member("m1", "leveldb");
+        assertStartsAt(1, flags, 5);
+        var copy = Copy.of(flags);
+        copy.files().keySet().removeIf(file -> file.startsWith("member/wal"));
+        copy.files()
+                .replaceAll((file, content) ->
+                        file.startsWith("member/snap") ? content.substring(content.size() / 2) : content);
+        copy.replace(flags);
+        var refused = assertThrows(StartupException.class, () -> Actd.start(flags));
+        assertTrue(refused.getMessage().contains("but no WAL"), refused::getMessage);
+        assertEquals(copy, Copy.of(flags));
     }
 
     @Test
