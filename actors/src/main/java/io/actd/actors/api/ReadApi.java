@@ -60,7 +60,7 @@ public interface ReadApi {
     /** Runs {@code callback} once the records below the compacted revision are durably removed (spec C-3). */
     void afterCompaction(Runnable callback);
 
-    /** Runs {@code callback}, which must be quick, once everything applied so far is flushed to the backend. */
+    /** Runs {@code callback}, which must be quick, once everything applied so far is flushed to the backend, or the store is corrupt. */
     void afterFlush(Runnable callback);
 
     long memberId();

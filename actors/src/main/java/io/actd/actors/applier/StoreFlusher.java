@@ -53,7 +53,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     /** Runs the callback once no compaction is pending (spec C-3). */
     public record AfterCompaction(Runnable callback) implements Command {}
 
-    /** Runs the callback once a flush has written all entries up to {@code index}. */
+    /** Runs the callback once a flush has written all entries up to {@code index}, or has failed because the store is corrupt. */
     public record AfterFlush(long index, Runnable callback) implements Command {}
 
     /** The applier has switched to the store in directory {@code name}: closes and deletes the previous one. */
@@ -97,6 +97,9 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private String currentName;
     /** The entry of the last compaction, until it is flushed; 0 afterwards. */
     private long unflushedCompactionIndex;
+
+    /** The last entry that this actor has flushed to the current store, or 0. A damaged store may be unable to tell. */
+    private long flushedIndex;
 
     private boolean defragmenting;
     /** A flush that could not be written, because the index of its store was freed or the store is corrupt. */
@@ -158,6 +161,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
             // installed.
         } catch (CorruptStoreException e) {
             getContext().getLog().debug("the store has recorded its damage, and a snapshot will replace it", e);
+            if (cannotFlush()) releaseUpTo(Long.MAX_VALUE);
         }
         return this;
     }
@@ -186,6 +190,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         unanswered = flush;
         flush.batch().run();
         unanswered = null;
+        flushedIndex = flush.snapshot().index();
         metrics.backendCommit(clock.nanoTime() - startNanos);
         flush.replyTo().tell(new Flushed(flush.snapshot()));
         if (flush.snapshot().index() >= unflushedCompactionIndex) unflushedCompactionIndex = 0;
@@ -218,7 +223,15 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
 
     private void releaseFlushed() {
         if (waitingForFlush.isEmpty()) return;
-        long flushed = flushedSnapshot().index();
+        if (cannotFlush()) releaseUpTo(Long.MAX_VALUE);
+        else releaseUpTo(flushedIndex > 0 ? flushedIndex : flushedSnapshot().index());
+    }
+
+    private boolean cannotFlush() {
+        return unanswered != null && state.isCorrupt();
+    }
+
+    private void releaseUpTo(long flushed) {
         waitingForFlush.removeIf(after -> {
             if (after.index() > flushed) return false;
             after.callback().run();
@@ -239,6 +252,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         if (!name.equals(replaced.name()))
             getContext().getExecutionContext().execute(() -> remove(replaced.previous(), name, log));
         currentName = replaced.name();
+        flushedIndex = 0;
         unflushedCompactionIndex = 0;
         if (unanswered != null) unanswered.replyTo().tell(new Flushed(flushedSnapshot()));
         unanswered = null;

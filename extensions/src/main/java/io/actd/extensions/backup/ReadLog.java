@@ -1,6 +1,7 @@
 package io.actd.extensions.backup;
 
 import com.google.protobuf.Message;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.ReadLogResponse;
@@ -44,6 +45,11 @@ public record ReadLog(ReadLogRequest request, Supplier<AppliedLog> log, Consumer
         // The last applied entries are not in the WAL yet. They are after a flush, which waits for the WAL.
         var flushed = new CompletableFuture<Done>();
         member.afterFlush(() -> flushed.complete(Done.getInstance()));
-        return flushed.thenApplyAsync(done -> read.get(), call.executor(Work.PAGE));
+        return flushed.thenApplyAsync(
+                done -> {
+                    EtcdError.STORE_CORRUPT.throwIf(member.state().isCorrupt());
+                    return read.get();
+                },
+                call.executor(Work.PAGE));
     }
 }

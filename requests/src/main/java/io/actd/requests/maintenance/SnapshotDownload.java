@@ -66,6 +66,7 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
     }
 
     private static PullSource.Cursor<List<ResponseBody>> cursor(MemberApi member, Clock clock) {
+        EtcdError.STORE_CORRUPT.throwIf(member.state().isCorrupt());
         var version = Objects.requireNonNullElse(member.state().members().storageVersion(), "");
 
         var snapshot = BoltSnapshot.of(member.state());
