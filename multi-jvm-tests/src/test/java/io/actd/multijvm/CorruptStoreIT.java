@@ -1,6 +1,7 @@
 package io.actd.multijvm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
@@ -35,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("fault")
 class CorruptStoreIT {
     private static final String KEY = "balance";
-    private static final String CORRUPT_ERROR = "etcdserver: the data of this member is corrupt";
 
     @RegisterExtension
     final Servers servers = new Servers();
@@ -58,7 +58,8 @@ class CorruptStoreIT {
         try (EtcdClient client = corrupt.connect()) {
             awaitLocalRead(client, "999");
             client.compact(revision);
-            awaitLocalRead(client, CORRUPT_ERROR);
+            corrupt.log().await("local store is corrupt", Await.TIMEOUT);
+            assertNotEquals("999", localRead(client));
             cluster.leader().put("meanwhile", "writes go on");
             awaitLocalRead(client, "100");
         }
@@ -82,10 +83,10 @@ class CorruptStoreIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void corruptSstFile_memberIsRepairedFromPeers(boolean hasNewestRevision) throws IOException {
+    void corruptTableWhileWalHasAllEntries_memberIsRepairedAndKeepsItsId(boolean hasNewestRevision) throws IOException {
         Assumptions.assumeTrue(System.getenv("ETCD_BACKEND") == null, "this is about the files of LevelDB");
         ServerProcess corrupted = stoppedFollower();
-        corrupted.restart(); // a restart writes an SST file
+        long id = corrupted.restart().id(); // a restart writes an SST file
         if (!hasNewestRevision) corrupted.put("later", "1");
         corrupted.terminate();
         var revisions = corrupted.config().dataDir().resolve("member/snap/db/revisions");
@@ -97,6 +98,7 @@ class CorruptStoreIT {
         }
         assertEquals("100", corrupted.restart().get(KEY));
         corrupted.log().await("checksum", Await.TIMEOUT);
+        assertEquals(id, corrupted.id());
     }
 
     private ServerProcess stoppedFollower(String... flags) {
@@ -110,7 +112,6 @@ class CorruptStoreIT {
         return follower;
     }
 
-    /** Polls often, because a small store is replaced within seconds. */
     private static void awaitLocalRead(EtcdClient client, String expected) {
         Await.until(expected, () -> expected.equals(localRead(client)));
     }
