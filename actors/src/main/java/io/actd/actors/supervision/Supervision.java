@@ -1,6 +1,7 @@
 package io.actd.actors.supervision;
 
 import io.actd.persistence.environment.Failpoints;
+import java.time.Duration;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.BehaviorInterceptor;
@@ -18,6 +19,13 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 public final class Supervision {
     private static final Pattern NUMERIC_SUFFIX = Pattern.compile("-\\d+$");
 
+    private static final SupervisorStrategy RESTART = SupervisorStrategy.restartWithBackoff(
+                    Duration.ofMillis(10), Duration.ofSeconds(1), 0)
+            .withMaxRestarts(8)
+            .withResetBackoffAfter(Duration.ofSeconds(10))
+            .withStashCapacity(
+                    Integer.MAX_VALUE); // the stash takes the place of the mailbox, and must not drop messages
+
     private Supervision() {}
 
     /** Stops the actor on any exception. For actors that write to disk or hold state that cannot be rebuilt. */
@@ -27,9 +35,12 @@ public final class Supervision {
                 : behavior;
     }
 
-    /** Restarts the actor after an exception. For actors that can rebuild their state from the applied state. */
+    /**
+     * Restarts the actor after an exception, with a backoff that doubles from 10 ms. The ninth failure stops it, unless it has run for ten
+     * seconds in between. For actors that can rebuild their state from the applied state.
+     */
     public static <T> Behavior<T> restartOnFailure(Behavior<T> behavior, Failpoints failpoints) {
-        return supervise(behavior, failpoints, SupervisorStrategy.restart());
+        return supervise(behavior, failpoints, RESTART);
     }
 
     /** Drops the failed message and continues. For actors whose messages are resent or superseded by newer ones. */

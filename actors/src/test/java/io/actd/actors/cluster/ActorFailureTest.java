@@ -53,6 +53,32 @@ class ActorFailureTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"watch-hub", "lessor", "forwarder", "publisher", "store-repairer"})
+    @Tag("slow")
+    void restartableActorKeepsThrowing_memberExitsAfterTheLimit(String actor) {
+        try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
+            var member = cluster.member(1);
+            var now = new AtomicBoolean();
+            member.failpoints.arm("actor-" + actor, name -> {
+                if (now.get()) throw new FailpointSchedule.FailpointException(name);
+            });
+            cluster.all().forEach(TestMember::start);
+            var api = member.api();
+            now.set(true);
+            TestCluster.await("the exit", () -> {
+                awaitResult(cluster.member(2).put("k", "v"));
+                api.keepAlive(7, outcome -> {});
+                api.leases(outcome -> {});
+                api.state().store().damage().setAbandoned(null); // wakes the repairer
+                return api.failure() != null;
+            });
+            var reason = reasons(api.failure());
+            assertTrue(reason.contains("failpoint actor-" + actor + " reached"), reason);
+            member.awaitExit();
+        }
+    }
+
     /** A network actor loses the current message, and the Raft core resends it. */
     @ParameterizedTest
     @ValueSource(strings = {"peer", "reachability-monitor"})
