@@ -160,13 +160,9 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /**
-     * Loads another store, so that it can be {@link #install installed}. If the current key index is larger than
-     * {@link #REPLACED_INDEX}, it is freed first, and the member {@link #awaitsInstall awaits the installation}. Blocking I/O.
+     * Loads another store, so that it can be {@link #install installed}. Blocking I/O.
      */
     public LoadedStore load(BufferedBackend other) {
-        synchronized (this) {
-            if (store().indexBytes() > environment.memory().of(REPLACED_INDEX).limitBytes()) store().releaseIndex();
-        }
         var loaded = AppliedState.load(other, environment, options, headers);
         // A resumed transfer leaves garbage, for which the first write through this member would raise NOSPACE.
         boolean nearQuota = options.quotaBytes() > 0 && other.sizeBytes() > options.quotaBytes() / 10 * 9;
@@ -179,11 +175,11 @@ public final class StateMachine implements AutoCloseable {
         return store().isIndexReleased();
     }
 
-    /** Runs a task that applies entries, unless the store is corrupt or {@link #awaitsInstall}. Returns whether it has run. */
-    public synchronized boolean runIfWritable(Runnable task) {
-        if (isCorrupt() || awaitsInstall()) return false;
-        task.run();
-        return true;
+    /** Returns whether the key index is larger than {@link #REPLACED_INDEX}, so that the writer should free it before another is loaded. */
+    public boolean mustReleaseIndex() {
+        return !awaitsInstall()
+                && store().indexBytes()
+                        > environment.memory().of(REPLACED_INDEX).limitBytes();
     }
 
     /**

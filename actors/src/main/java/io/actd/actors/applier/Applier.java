@@ -68,6 +68,11 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
      */
     public record Install(ReceivedSnapshot snapshot) implements Command {}
 
+    /** Frees the key index, to make room for that of a snapshot. Nothing is applied or flushed until {@link Install}. */
+    public enum ReleaseIndex implements Command {
+        INSTANCE
+    }
+
     /** Run these reads once {@code index} is applied. */
     public record ReadAt(long index, List<ReadTask> reads) implements Command {}
 
@@ -105,14 +110,31 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     /** The first entry of this term is applied, and all requests up to that entry are completed. */
     public record TermStarted(long term) implements Report {}
 
+    /** The response to {@link ReleaseIndex}. */
+    public record IndexReleased() implements Report {}
+
     /** The store durably holds all entries up to {@code snapshot}. */
     public record StoreDurable(SnapshotMetadata snapshot) implements Report {}
 
-    /** Asks for {@link Persisted} once the WAL durably holds all entries up to {@code index}. One is outstanding at most. */
+    /** Asks for {@link Persisted} once the WAL durably holds all entries up to {@code index}. It replaces an earlier request. */
     public record AwaitPersisted(long index) implements Report {}
 
     /** An installed snapshot may contain the commands of these pending requests, which are then never applied here. */
     public record ResponsesMayBeLost(List<Long> requestIds) implements Report {}
+
+    /** How far the one flush that may be in progress has come. */
+    private sealed interface FlushState {}
+
+    private record Idle() implements FlushState {}
+
+    /**
+     * The flush waits until the WAL has its entries.
+     *
+     * @param pausesApplying true after a canceled flush, so that large commands cannot cancel one flush after another
+     */
+    private record Held(StoreFlusher.Flush flush, boolean pausesApplying) implements FlushState {}
+
+    private record Writing() implements FlushState {}
 
     private final ApplierDependencies dependencies;
     private final ActorRef<Report> owner;
@@ -132,16 +154,9 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     /** Term of the last entry applied. */
     private long term;
 
-    /** The flush in progress, until the WAL has its entries and it is sent to the flusher. */
-    private StoreFlusher.@Nullable Flush heldFlush;
-
-    /** Applying then pauses while the next flush is held, so that large commands cannot cancel one flush after another. */
-    private boolean flushWasCanceled;
-
-    private boolean awaitingPersisted;
-    private boolean flushInProgress;
+    private FlushState flush = new Idle();
+    /** Whether the next flush should begin as soon as it can. */
     private boolean flushDue;
-    private boolean timerRunning;
 
     private Applier(
             ActorContext<Command> context,
@@ -184,15 +199,36 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             case Retry retry -> applyCommitted();
             case ReadAt read -> onReadAt(read);
             case StoreFlushed flushed -> onStoreFlushed(flushed);
-            case FlushDue due -> {
-                timerRunning = false;
-                flushDue = true;
-                flushIfDue();
+            case FlushDue due -> onFlushDue();
+            case Persisted persisted -> resume();
+            case ReleaseIndex release -> {
+                return onReleaseIndex();
             }
-            case Persisted persisted -> onPersisted();
             case FlusherTerminated terminated -> throw new IllegalStateException("store flusher terminated");
         }
         return this;
+    }
+
+    /** The behavior while the store has no key index. */
+    private Behavior<Command> awaitingInstall() {
+        return Behaviors.receiveMessage(command -> {
+            switch (command) {
+                case Install install -> {
+                    return onMessage(install);
+                }
+                case ReadAt read -> waitingReads.add(read);
+                case StoreFlushed done -> flush = new Idle();
+                case FlusherTerminated terminated -> onMessage(terminated);
+                case Command superseded -> {} // the snapshot has all entries, and is durable
+            }
+            return Behaviors.same();
+        });
+    }
+
+    private Behavior<Command> onReleaseIndex() {
+        state.store().releaseIndex();
+        owner.tell(new IndexReleased());
+        return awaitingInstall();
     }
 
     private void onApply(Apply apply) {
@@ -204,12 +240,13 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         while (!committed.isEmpty()
                 && !mustWaitForFlush()
                 && !timers.isTimerActive(Retry.INSTANCE)
-                && state.runIfWritable(this::applyBatch)) {
+                && !state.isCorrupt()) {
+            applyBatch();
             releaseReads();
             recordMemory();
             flushIfDue();
-            if (!timerRunning) timers.startSingleTimer(FlushDue.INSTANCE, dependencies.flushInterval());
-            timerRunning = true;
+            if (!timers.isTimerActive(FlushDue.INSTANCE))
+                timers.startSingleTimer(FlushDue.INSTANCE, dependencies.flushInterval());
         }
     }
 
@@ -219,7 +256,11 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     }
 
     private boolean mustWaitForFlush() {
-        return (flushInProgress && unflushed.isFull()) || (flushWasCanceled && heldFlush != null);
+        return switch (flush) {
+            case Idle idle -> false;
+            case Held held -> held.pausesApplying() || unflushed.isFull();
+            case Writing writing -> unflushed.isFull();
+        };
     }
 
     /**
@@ -306,7 +347,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         dependencies.listener().onEvent(new MemberEvent.SnapshotInstalled(wasCorrupt));
         membership = state.membership();
         term = state.appliedTerm();
-        if (heldFlush != null) dropHeldFlush();
+        if (flush instanceof Held) flush = new Idle();
         // The flusher first finishes any flush in progress, which still writes to the replaced store.
         flusher.tell(new StoreFlusher.Replaced(replaced, snapshot.name()));
         dependencies.onInstalled().run();
@@ -356,51 +397,38 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
                 "flushed-not-beyond-applied",
                 flushed.snapshot().index(),
                 state.appliedIndex());
-        flushInProgress = false;
+        flush = new Idle();
         recordMemory();
         owner.tell(new StoreDurable(flushed.snapshot()));
-        flushIfDue();
-        applyCommitted();
+        resume();
     }
 
-    private void onPersisted() {
-        awaitingPersisted = false;
-        flushIfDue();
-        applyCommitted();
+    private void onFlushDue() {
+        timers.cancel(FlushDue.INSTANCE);
+        flushDue = true;
+        resume();
     }
 
-    /** Returns whether the store on disk may contain the entry at {@code index}. If not, {@link Persisted} will follow. */
-    private boolean checkPersisted(long index) {
-        if (index <= state.persistedIndex()) return true;
-        if (!awaitingPersisted) owner.tell(new AwaitPersisted(index));
-        awaitingPersisted = true;
-        return false;
+    private void resume() {
+        flushIfDue();
+        applyCommitted();
     }
 
     private void flushIfDue() {
-        if (heldFlush != null && heldFlush.batch().isCanceled()) {
-            dropHeldFlush();
-            flushWasCanceled = true;
+        if (flush instanceof Held held && held.flush().batch().isCanceled()) flush = beginFlush(true);
+        else if (flush instanceof Idle && (flushDue || unflushed.usedBytes() > FLUSH_BYTES)) flush = beginFlush(false);
+        if (flush instanceof Held held && held.flush().snapshot().index() <= state.persistedIndex()) {
+            flusher.tell(held.flush());
+            flush = new Writing();
         }
-        if (!flushInProgress && (flushDue || unflushed.usedBytes() > FLUSH_BYTES)) beginFlush();
-        if (heldFlush == null || !checkPersisted(heldFlush.snapshot().index())) return;
-        flusher.tell(heldFlush);
-        heldFlush = null;
-        flushWasCanceled = false;
     }
 
-    private void dropHeldFlush() {
-        heldFlush = null;
-        flushInProgress = false;
-        flushDue = true;
-    }
-
-    private void beginFlush() {
+    private FlushState beginFlush(boolean pausesApplying) {
         flushDue = false;
         var batch = state.beginFlush();
-        if (batch == null) return;
-        flushInProgress = true;
-        heldFlush = new StoreFlusher.Flush(
-                batch, new SnapshotMetadata(state.appliedIndex(), state.appliedTerm(), membership), flushed);
+        if (batch == null) return new Idle();
+        var applied = new SnapshotMetadata(state.appliedIndex(), state.appliedTerm(), membership);
+        if (applied.index() > state.persistedIndex()) owner.tell(new AwaitPersisted(applied.index()));
+        return new Held(new StoreFlusher.Flush(batch, applied, flushed), pausesApplying);
     }
 }

@@ -12,7 +12,6 @@ import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.Event;
 import io.actd.raft.Membership;
-import io.actd.raft.Message;
 import io.actd.raft.Payload;
 import io.actd.raft.Raft;
 import io.actd.statemachine.CommandPayload;
@@ -30,7 +29,6 @@ final class ClientRequests {
     private final RaftNodeDependencies dependencies;
     private final PendingResponses pending;
     final RequestBatcher batcher;
-    private final ForwardedProposals forwarded;
     private final ConfChangeQueue changes;
     final LeaderTransfers transfers;
     private final ReadQueue reads = new ReadQueue();
@@ -40,19 +38,12 @@ final class ClientRequests {
         this.dependencies = dependencies;
         this.pending = dependencies.pending();
         this.batcher = new RequestBatcher(pending, dependencies.metrics());
-        this.forwarded = new ForwardedProposals(dependencies.memberId(), pending, dependencies.peers()::send);
         this.changes = new ConfChangeQueue(pending, dependencies.memberId());
         this.transfers = new LeaderTransfers(pending);
         this.timeouts = new TimeoutClassifier(
                 dependencies.connections(),
                 dependencies.memberId(),
                 dependencies.config().electionTimeout().toNanos());
-    }
-
-    /** Requeues deferred proposals and resends lost ones. */
-    void tick(RaftStatus status) {
-        batcher.tick();
-        forwarded.tick(status, nanoTime());
     }
 
     // ---- submitting
@@ -103,14 +94,6 @@ final class ClientRequests {
 
     // ---- forwarded proposals
 
-    void onForwarded(Message.ForwardedProposal proposal) {
-        forwarded.onSent(proposal, nanoTime());
-    }
-
-    void onUnsent(Message.ForwardedProposal proposal) {
-        forwarded.reclaim(proposal).forEach(batcher::defer);
-    }
-
     void onRejectedByLeader(PeerMessage.ProposalsRejected rejection) {
         for (long requestId : rejection.requestIds()) {
             // A request that is no longer proposed in that term may be on its way to a later leader.
@@ -126,7 +109,6 @@ final class ClientRequests {
      * pending after a later no-op will not be applied here. They fail with etcd's error for an unknown outcome.
      */
     void onResponsesMayBeLost(List<Long> requestIds) {
-        forwarded.resendAll(nanoTime());
         var member = dependencies.proposals();
         member.propose(member.alarmCommand(AlarmAction.GET, 0, AlarmType.NONE), outcome -> {
             if (outcome instanceof Outcome.Failure) return; // the requests may still be applied, or else time out

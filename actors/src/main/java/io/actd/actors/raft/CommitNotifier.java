@@ -95,11 +95,6 @@ final class CommitNotifier {
         }
     }
 
-    /** Drops the delayed appends after this member has lost leadership. */
-    void stop() {
-        peers.clear();
-    }
-
     private PeerState peer(long id) {
         return peers.computeIfAbsent(id, any -> new PeerState());
     }

@@ -1,44 +1,57 @@
 package io.actd.actors.raft;
 
-import org.apache.pekko.actor.typed.Behavior;
+import io.actd.actors.applier.Applier;
+import io.actd.raft.Message;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * The behavior of a follower (§5.2). The Raft core forwards client requests to the leader; they are held while no
- * leader is known.
+ * The behavior of a follower (§5.2). The Raft core forwards client requests to the leader, and this behavior resends the proposals that are
+ * lost on the way. Requests are held while no leader is known.
+ *
+ * <p>A pre-vote (thesis §9.6) belongs to this behavior too. It does not end the term, so the leader may still append those proposals.
  */
 final class FollowerBehavior extends RoleBehavior {
-    private final RaftDriver driver;
+    private final ForwardedProposals forwarded;
 
     FollowerBehavior(ActorContext<RaftNode.Command> context, RaftDriver driver) {
-        super(context);
-        this.driver = driver;
+        super(context, driver);
+        var dependencies = driver.dependencies;
+        this.forwarded =
+                new ForwardedProposals(dependencies.memberId(), dependencies.pending(), dependencies.peers()::send);
     }
 
     @Override
-    public Behavior<RaftNode.Command> onMessage(RaftNode.Command command) {
+    void handle(RaftNode.Command command) {
         switch (command) {
-            case RaftNode.Propose propose -> onPropose(propose);
-            case RaftNode.Read read -> driver.batcher().add(read);
+            case RaftNode.Propose(var proposal)
+            when driver.status().hasLeader() -> driver.batcher().add(proposal);
+            case RaftNode.Propose(var proposal) -> driver.batcher().hold(proposal);
+            case RaftNode.ProposalUnsent(var proposal) -> onUnsent(proposal);
+            case RaftNode.FromApplier report -> onApplierReport(report);
+            case RaftNode.Tick tick -> onTick();
             case RaftNode.Shared shared -> driver.on(shared);
+            case RaftNode.ForLeader late -> {}
         }
-        return next();
     }
 
-    private void onPropose(RaftNode.Propose propose) {
-        if (driver.status().hasLeader()) driver.batcher().add(propose.command());
-        else driver.batcher().hold(propose.command());
+    /** A proposal of an earlier term is repeated once an entry of this term is applied. */
+    private void onUnsent(Message.ForwardedProposal proposal) {
+        if (proposal.term() == driver.status().term())
+            forwarded.reclaim(proposal).forEach(driver.batcher()::defer);
     }
 
-    /** Returns the behavior for the Raft core's current role. */
-    Behavior<RaftNode.Command> next() {
-        return switch (driver.status().role()) {
-            case FOLLOWER -> {
-                driver.scheduleBatch();
-                yield this;
-            }
-            case PRE_CANDIDATE, CANDIDATE -> new CandidateBehavior(getContext(), driver);
-            case LEADER -> LeaderBehavior.becomeLeader(getContext(), driver);
-        };
+    private void onApplierReport(RaftNode.FromApplier message) {
+        if (message.report() instanceof Applier.ResponsesMayBeLost) forwarded.resendAll(driver.nanoTime());
+        driver.on(message);
+    }
+
+    private void onTick() {
+        if (driver.tick()) forwarded.tick(driver.status(), driver.nanoTime());
+    }
+
+    @Override
+    void send(Message message) {
+        if (message instanceof Message.ForwardedProposal proposal) forwarded.onSent(proposal, driver.nanoTime());
+        super.send(message);
     }
 }

@@ -75,9 +75,4 @@ final class HeartbeatMonitor {
         long nanos = clock.nanoTime() - peer.timedNanos;
         if (nanos <= lostNanos) metrics.roundTrip(response.from(), nanos);
     }
-
-    /** Resets all timings after this member has lost leadership. */
-    void stop() {
-        peers.clear();
-    }
 }

@@ -1,44 +1,135 @@
 package io.actd.actors.raft;
 
-import org.apache.pekko.actor.typed.Behavior;
+import io.actd.actors.api.MemberEvent;
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.applier.Applier;
+import io.actd.actors.lease.Lessor;
+import io.actd.actors.snapshot.SnapshotSender;
+import io.actd.actors.snapshot.SnapshotSenders;
+import io.actd.raft.Effect;
+import io.actd.raft.Entry;
+import io.actd.raft.Event;
+import io.actd.raft.Message;
+import java.util.List;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
-/** The behavior of the leader (§5.3): accepts client requests and keeps the lessor promoted until it steps down. */
+/**
+ * The behavior of the leader (§5.3). It accepts the proposals of its clients and of the followers, sends snapshots, and keeps the lessor
+ * promoted until it steps down.
+ */
 final class LeaderBehavior extends RoleBehavior {
-    private final RaftDriver driver;
+    private final RaftNodeDependencies dependencies;
+    private final ProposalDeduplicator deduplicator = new ProposalDeduplicator();
+    private final UnappliedLeaseChanges leaseChanges = new UnappliedLeaseChanges();
+    private final HeldProposals held;
+    private final SnapshotSenders<RaftNode.Command> senders;
+    private final HeartbeatMonitor heartbeats;
+    private final CommitNotifier notifier;
 
-    private LeaderBehavior(ActorContext<RaftNode.Command> context, RaftDriver driver) {
-        super(context);
-        this.driver = driver;
-    }
-
-    static LeaderBehavior becomeLeader(ActorContext<RaftNode.Command> context, RaftDriver driver) {
-        driver.startLeading();
-        var leader = new LeaderBehavior(context, driver);
-        driver.scheduleBatch();
-        return leader;
+    LeaderBehavior(ActorContext<RaftNode.Command> context, RaftDriver driver) {
+        super(context, driver);
+        this.dependencies = driver.dependencies;
+        var config = dependencies.config();
+        var clock = dependencies.environment().clock();
+        var self = context.getSelf();
+        this.held =
+                new HeldProposals(dependencies.raft().maxInflightBytes(), driver.raft()::mayNeedSnapshot, this::append);
+        this.senders =
+                new SnapshotSenders<>(context, dependencies.snapshots(), driver.transferIds, RaftNode.FromSender::new);
+        this.heartbeats = new HeartbeatMonitor(
+                dependencies.metrics(), clock, context.getLog(), config.heartbeat(), config.electionTimeout());
+        this.notifier =
+                new CommitNotifier(clock, super::send, () -> self.tell(RaftNode.CommitNotificationDue.INSTANCE));
+        dependencies.applier().lessor().tell(new Lessor.Promoted(driver.status().term()));
     }
 
     @Override
-    public Behavior<RaftNode.Command> onMessage(RaftNode.Command command) {
+    void handle(RaftNode.Command command) {
         switch (command) {
-            case RaftNode.Propose propose -> driver.batcher().add(propose.command());
-            case RaftNode.Read read -> driver.batcher().add(read);
+            case RaftNode.Propose(var proposal) -> driver.batcher().add(proposal);
+            case RaftNode.Receive(Message.ForwardedProposal proposal) -> onForwarded(proposal, false);
+            case RaftNode.ProposalResent(var proposal) -> onForwarded(proposal, true);
+            case RaftNode.Receive(Message.HeartbeatResponse response) -> onHeartbeatResponse(response);
+            case RaftNode.FromApplier(Applier.AppliedTo applied) -> onApplied(applied);
+            case RaftNode.SnapshotAcknowledged(var ack) -> senders.onAck(ack);
+            case RaftNode.FromSender(var finished) -> onSnapshotSent(finished);
+            case RaftNode.FromWalReader read -> driver.feed(read.read());
+            case RaftNode.CommitNotificationDue due -> notifier.sendDue();
+            case RaftNode.Tick tick -> onTick();
             case RaftNode.Shared shared -> driver.on(shared);
+            case RaftNode.ProposalUnsent ofEarlierTerm -> {}
         }
-        return switch (driver.status().role()) {
-            case LEADER -> {
-                driver.scheduleBatch();
-                yield this;
-            }
-            case FOLLOWER -> {
-                driver.stopLeading();
-                yield new FollowerBehavior(getContext(), driver).next();
-            }
-            case PRE_CANDIDATE, CANDIDATE -> {
-                driver.stopLeading();
-                yield new CandidateBehavior(getContext(), driver);
-            }
-        };
+        if (driver.status().isLeader()) held.release();
+    }
+
+    private void onForwarded(Message.ForwardedProposal proposal, boolean resent) {
+        if (!deduplicator.accept(proposal, resent)) return;
+        // The cluster may need a membership change, whether or not its proposer ever catches up.
+        if (proposal.type() == Entry.Type.CONF_CHANGE) append(proposal);
+        else held.submit(proposal, driver.nanoTime());
+    }
+
+    private void append(Message.ForwardedProposal proposal) {
+        driver.feed(new Event.Receive(proposal));
+        notifier.onProposalForwarded(proposal.from(), driver.raft().lastEntry().index());
+    }
+
+    private void onHeartbeatResponse(Message.HeartbeatResponse response) {
+        heartbeats.onResponse(response);
+        dependencies.connections().recordHeartbeatResponse(response.from());
+        driver.feed(new Event.Receive(response));
+    }
+
+    private void onApplied(Applier.AppliedTo applied) {
+        senders.onApplied(applied.index());
+        if (applied.membership() != null) notifier.flush(); // while a removed member is still reachable
+        driver.onApplied(applied);
+    }
+
+    private void onSnapshotSent(SnapshotSender.Finished finished) {
+        if (!senders.onFinished(finished)) return;
+        boolean corrupt = driver.raft().hasLostStore(finished.peer());
+        dependencies.listener().onEvent(new MemberEvent.SnapshotSent(finished.peer(), finished.delivered(), corrupt));
+        driver.feed(new Event.SnapshotSent(finished.peer(), finished.metadata(), finished.delivered()));
+    }
+
+    private void onTick() {
+        if (driver.tick())
+            held.expire(
+                    driver.nanoTime() - dependencies.config().requestTimeout().toNanos());
+    }
+
+    @Override
+    void execute(Effect effect) {
+        if (effect instanceof Effect.Persist persist) onAppended(persist.entries());
+        if (effect instanceof Effect.SendSnapshot send) senders.start(send.peer());
+        else if (effect instanceof Effect.ReadReady ready) driver.effects.runReads(ready, this::readsUnchangedLeases);
+        else super.execute(effect);
+    }
+
+    private void onAppended(List<Entry> entries) {
+        leaseChanges.onAppended(entries, dependencies.state().appliedIndex());
+        if (!entries.isEmpty()) senders.onAppended(entries.getFirst().index());
+    }
+
+    /** Once a leader has applied an entry of its term, it has appended all unapplied entries itself. */
+    private boolean readsUnchangedLeases(ReadTask task) {
+        var state = dependencies.state();
+        var leaseIds = task.leaseIds();
+        return leaseIds != null
+                && state.appliedTerm() == driver.status().term()
+                && leaseIds.stream().noneMatch(id -> leaseChanges.contains(id, state.appliedIndex()));
+    }
+
+    @Override
+    void send(Message message) {
+        if (message instanceof Message.Heartbeat heartbeat) heartbeats.onSent(heartbeat);
+        notifier.send(message);
+    }
+
+    @Override
+    void onExit() {
+        senders.stopAll();
+        dependencies.applier().lessor().tell(Lessor.Demoted.INSTANCE);
     }
 }

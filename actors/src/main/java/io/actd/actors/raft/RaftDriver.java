@@ -5,10 +5,10 @@ import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.Applier;
-import io.actd.actors.lease.Lessor;
-import io.actd.actors.snapshot.SnapshotSender;
+import io.actd.actors.snapshot.SnapshotSenders;
 import io.actd.actors.wal.WalWriter;
 import io.actd.protocol.EtcdError;
+import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.Event;
 import io.actd.raft.Message;
@@ -18,6 +18,7 @@ import io.actd.raft.SnapshotMetadata;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -25,19 +26,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Owns the Raft core and turns the {@link RaftNode}'s messages into events for it. After each event it publishes the
- * status and passes the effects to the {@link EffectExecutor}. The node keeps one instance across its roles.
+ * status, and passes the effects to the {@link RoleBehavior} of the core's role. It holds only what outlives a role.
  */
 final class RaftDriver {
-    private final ActorRef<RaftNode.Command> self;
-    private final RaftNodeDependencies dependencies;
+    final RaftNodeDependencies dependencies;
+    final EffectExecutor effects;
+    final LongSupplier transferIds;
+
+    private final ActorContext<RaftNode.Command> context;
     private final ActorRef<Applier.Command> applier;
     private final WalQueue wal;
     private final ClientRequests requests;
-    private final EffectExecutor effects;
     private final StatusPublisher publisher;
     private final LogCompactor compactor;
-    private final ProposalDeduplicator deduplicator = new ProposalDeduplicator();
-    private final HeldProposals held;
     private final LivenessAnnouncer announcer;
     private final InitialTickAdvance tickAdvance;
     private final TickCoalescer tickCoalescer;
@@ -46,6 +47,7 @@ final class RaftDriver {
     private long awaitedIndex = Long.MAX_VALUE;
 
     private @Nullable Raft raft;
+    private RoleBehavior role;
 
     RaftDriver(
             ActorContext<RaftNode.Command> context,
@@ -55,7 +57,7 @@ final class RaftDriver {
         var config = dependencies.config();
         var environment = dependencies.environment();
         var log = context.getLog();
-        this.self = context.getSelf();
+        this.context = context;
         this.dependencies = dependencies;
         this.applier = applier;
         this.wal = new WalQueue(walWriter);
@@ -63,11 +65,11 @@ final class RaftDriver {
         this.effects = new EffectExecutor(context, dependencies, requests, wal, applier);
         this.publisher = new StatusPublisher(dependencies.memberId(), dependencies.onStatus(), log);
         this.compactor = new LogCompactor(config, wal, environment.memory().of(LogMemory.ENTRIES), log);
-        this.held = new HeldProposals(
-                dependencies.raft().maxInflightBytes(), peer -> raft().mayNeedSnapshot(peer), this::appendForwarded);
+        this.transferIds = SnapshotSenders.newTransferIds(environment.clock());
         this.announcer = new LivenessAnnouncer(dependencies);
         this.tickAdvance = InitialTickAdvance.of(dependencies, log);
         this.tickCoalescer = new TickCoalescer(environment.clock(), config.heartbeat());
+        this.role = new FollowerBehavior(context, this);
     }
 
     RequestBatcher batcher() {
@@ -78,7 +80,11 @@ final class RaftDriver {
         return publisher.status();
     }
 
-    private Raft raft() {
+    long nanoTime() {
+        return dependencies.environment().clock().nanoTime();
+    }
+
+    Raft raft() {
         return Objects.requireNonNull(raft, "WAL is not recovered yet");
     }
 
@@ -100,8 +106,7 @@ final class RaftDriver {
     void on(RaftNode.Shared command) {
         switch (command) {
             case RaftNode.Receive receive -> onReceive(receive.message());
-            case RaftNode.ProposalResent resent -> onResent(resent.proposal());
-            case RaftNode.ProposalUnsent unsent -> requests.onUnsent(unsent.proposal());
+            case RaftNode.Read read -> batcher().add(read);
             case RaftNode.ProposalsRejected rejected -> requests.onRejectedByLeader(rejected.rejection());
             case RaftNode.PeerUnreachable unreachable -> feed(new Event.PeerUnreachable(unreachable.peer()));
             case RaftNode.PeerLeft left -> requests.transfers.complete(left.peer(), false);
@@ -113,7 +118,6 @@ final class RaftDriver {
             case RaftNode.FromWalWriter(WalWriter.Persisted persisted) -> onPersisted(persisted.batchId());
             case RaftNode.FromWalWriter(WalWriter.Recovered again) ->
                 throw new IllegalStateException("WAL was recovered twice");
-            case RaftNode.FromWalReader(Event.LogRead read) -> feed(read);
             case RaftNode.FromApplier(Applier.AppliedTo applied) -> onApplied(applied);
             case RaftNode.FromApplier(Applier.TermStarted started) -> requests.onTermStarted(started.term());
             case RaftNode.FromApplier(Applier.StoreDurable durable) -> onStoreDurable(durable.snapshot());
@@ -122,24 +126,37 @@ final class RaftDriver {
                 publishPersistedIndex();
             }
             case RaftNode.FromApplier(Applier.ResponsesMayBeLost(var ids)) -> requests.onResponsesMayBeLost(ids);
-            case RaftNode.FromSender from -> onSnapshotSent(from.finished());
+            case RaftNode.FromApplier(Applier.IndexReleased released) -> effects.installer.open();
             case RaftNode.FromReceiver from -> feed(effects.installer.onOpenResponse(from.response()));
-            case RaftNode.SnapshotAcknowledged acknowledged -> effects.senders.onAck(acknowledged.ack());
             case RaftNode.FlushStore flush -> applier.tell(Applier.FlushDue.INSTANCE);
-            case RaftNode.CommitNotificationDue due -> effects.notifier.sendDue();
-            case RaftNode.Tick tick -> onTick();
         }
-        held.release(); // if this member no longer leads, the core ignores them
     }
 
     /** Runs one event through the core; does nothing for null. */
-    private void feed(@Nullable Event event) {
+    void feed(@Nullable Event event) {
         if (event == null) return;
+        var before = status();
         var results = raft().on(event);
         // Publish first: this member must know its new status before its peers do.
         if (publisher.publish(raft())) requests.onLeaderElected();
         publishPersistedIndex();
-        effects.execute(results, status());
+        if (status().role() != before.role() || status().term() != before.term()) changeRole(before);
+        for (var effect : results) {
+            if (effect instanceof Effect.Send send) role.send(send.message());
+            else role.execute(effect);
+        }
+        wal.writeNext();
+    }
+
+    private void changeRole(RaftStatus before) {
+        // A follower can become a candidate only in a later term, so this is the start or the end of a pre-vote.
+        if (role instanceof FollowerBehavior && status().term() == before.term()) return;
+        role.onExit();
+        role = switch (status().role()) {
+            case FOLLOWER, PRE_CANDIDATE -> new FollowerBehavior(context, this);
+            case CANDIDATE -> new CandidateBehavior(context, this);
+            case LEADER -> new LeaderBehavior(context, this);
+        };
     }
 
     private void publishPersistedIndex() {
@@ -167,28 +184,13 @@ final class RaftDriver {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    void startLeading() {
-        dependencies.applier().lessor().tell(new Lessor.Promoted(status().term()));
-    }
-
-    void stopLeading() {
-        effects.stopLeading();
-
-        dependencies.applier().lessor().tell(Lessor.Demoted.INSTANCE);
-    }
-
     // ---- peer messages
 
     private void onReceive(Message message) {
-        if (message instanceof Message.HeartbeatResponse response) {
-            effects.heartbeats.onResponse(response);
-            dependencies.connections().recordHeartbeatResponse(response.from());
-        }
         if (message instanceof Message.TimeoutNow) onCampaign(message.term() + 1, true);
         if (message instanceof Message.RequestVote vote && !vote.preVote())
             onCampaign(vote.term(), vote.leadershipTransfer());
-        if (!(message instanceof Message.ForwardedProposal proposal)) feed(new Event.Receive(message));
-        else if (!status().isLeader() || deduplicator.accept(proposal, false)) submitForwarded(proposal);
+        feed(new Event.Receive(message));
     }
 
     private void onCampaign(long term, boolean isTransfer) {
@@ -196,29 +198,12 @@ final class RaftDriver {
         dependencies.listener().onEvent(new MemberEvent.ElectionStarted(term, isTransfer));
     }
 
-    private void onResent(Message.ForwardedProposal proposal) {
-        if (status().isLeader() && deduplicator.accept(proposal, true)) submitForwarded(proposal);
-    }
-
-    private void submitForwarded(Message.ForwardedProposal proposal) {
-        // The cluster may need a membership change, whether or not its proposer ever catches up.
-        if (proposal.type() == Entry.Type.CONF_CHANGE) appendForwarded(proposal);
-        else held.submit(proposal, dependencies.environment().clock().nanoTime());
-    }
-
-    private void appendForwarded(Message.ForwardedProposal proposal) {
-        feed(new Event.Receive(proposal));
-        if (status().isLeader()) {
-            effects.notifier.onProposalForwarded(
-                    proposal.from(), raft().lastEntry().index());
-        }
-    }
-
     // ---- client requests
 
-    /** Schedules submission of the batched requests after the messages that are now in the mailbox. */
-    void scheduleBatch() {
-        if (status().hasLeader() && batcher().scheduleBatch()) self.tell(RaftNode.SubmitBatch.INSTANCE);
+    /** Returns the behavior for the next message. The batched requests are submitted after the messages that are now in the mailbox. */
+    RoleBehavior next() {
+        if (status().hasLeader() && batcher().scheduleBatch()) context.getSelf().tell(RaftNode.SubmitBatch.INSTANCE);
+        return role;
     }
 
     private void submitBatch() {
@@ -265,7 +250,7 @@ final class RaftDriver {
 
     private void onPersisted(long batchId) {
         var batch = wal.onPersisted(batchId);
-        batch.thenSend().forEach(effects::send);
+        batch.thenSend().forEach(role::send);
         if (batch.saved() != null) compactor.onSaved(batch.saved());
         if (batch.restart() != null) {
             compactor.onLogStart(batch.restart());
@@ -276,11 +261,9 @@ final class RaftDriver {
         for (var last : batch.lastIds()) feed(new Event.Persisted(last));
     }
 
-    private void onApplied(Applier.AppliedTo applied) {
+    void onApplied(Applier.AppliedTo applied) {
         feed(new Event.Applied(applied.index()));
-        effects.senders.onApplied(applied.index());
         if (applied.membership() == null) return;
-        effects.notifier.flush(); // while a removed member is still reachable
         feed(new Event.MembershipApplied(applied.index(), applied.membership()));
         dependencies.onMembershipChange().run();
         campaignIfAlone();
@@ -295,36 +278,27 @@ final class RaftDriver {
     private void reportLostStore() {
         // The index is read first, so that the core recognizes a store that the applier is about to replace.
         long appliedIndex = dependencies.state().appliedIndex();
-        if (dependencies.state().isCorrupt()) feed(new Event.StoreLost(appliedIndex));
+        if (dependencies.state().isCorrupt() || dependencies.state().awaitsInstall())
+            feed(new Event.StoreLost(appliedIndex));
         else if (raft().isStoreLost()) {
             applier.tell(new Applier.Apply(List.of())); // it may still hold entries
             feed(new Event.StoreRecovered());
         }
     }
 
-    private void onSnapshotSent(SnapshotSender.Finished finished) {
-        if (effects.senders.onFinished(finished)) {
-            boolean corrupt = raft().hasLostStore(finished.peer());
-            dependencies
-                    .listener()
-                    .onEvent(new MemberEvent.SnapshotSent(finished.peer(), finished.delivered(), corrupt));
-            feed(new Event.SnapshotSent(finished.peer(), finished.metadata(), finished.delivered()));
-        }
-    }
-
     // ---- time
 
-    private void onTick() {
-        if (!tickCoalescer.acceptTick()) return;
+    /** Advances the time of the core and of the requests. Returns false for a tick that follows the last one too closely. */
+    boolean tick() {
+        if (!tickCoalescer.acceptTick()) return false;
         reportLostStore();
         compactor.recordLogBytes(raft().logBytes());
-        requests.tick(status());
+        batcher().tick();
         int ticks = 1 + tickAdvance.ticksToSkip(status(), raft().membership());
         for (int i = 0; i < ticks; i++) feed(new Event.Tick());
         announcer.tick(status(), raft().membership());
         submitNextConfChange();
         requests.expire(status(), raft().membership());
-        held.expire(dependencies.environment().clock().nanoTime()
-                - dependencies.config().requestTimeout().toNanos());
+        return true;
     }
 }

@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Signal;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -28,7 +31,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * {@code MemberFacade}), and peer messages by their windows. Parent of the {@link WalWriter} and the {@link Applier}:
  * if any of the three fails, all stop and the process exits.
  */
-public final class RaftNode extends RoleBehavior {
+public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
     /** The messages of the Raft node. */
     public sealed interface Command {}
 
@@ -43,7 +46,7 @@ public final class RaftNode extends RoleBehavior {
      *
      * @param attemptedTerm the term of an earlier, unsuccessful attempt; 0 if there was none
      */
-    public record Read(ReadTask task, long receivedNanos, long attemptedTerm) implements Command {
+    public record Read(ReadTask task, long receivedNanos, long attemptedTerm) implements Shared {
         /** Creates the first attempt of a read. */
         public Read(ReadTask task, long receivedNanos) {
             this(task, receivedNanos, 0);
@@ -54,8 +57,11 @@ public final class RaftNode extends RoleBehavior {
         }
     }
 
-    /** Commands that all roles handle in the same way. */
+    /** Commands that all roles handle. */
     sealed interface Shared extends Command {}
+
+    /** Commands that only the leader handles. They may arrive after it has stepped down. */
+    sealed interface ForLeader extends Command {}
 
     /** A Raft message from a peer. */
     public record Receive(Message message) implements Shared {}
@@ -64,10 +70,10 @@ public final class RaftNode extends RoleBehavior {
     public record PeerUnreachable(long peer) implements Shared {}
 
     /** Proposals that a peer forwarded before and presumes lost. */
-    public record ProposalResent(Message.ForwardedProposal proposal) implements Shared {}
+    public record ProposalResent(Message.ForwardedProposal proposal) implements ForLeader {}
 
     /** Proposals that were to be forwarded to the leader but never left this process. */
-    public record ProposalUnsent(Message.ForwardedProposal proposal) implements Shared {}
+    public record ProposalUnsent(Message.ForwardedProposal proposal) implements Command {}
 
     /** The leader had no capacity for proposals that this member forwarded. */
     public record ProposalsRejected(PeerMessage.ProposalsRejected rejection) implements Shared {}
@@ -89,13 +95,13 @@ public final class RaftNode extends RoleBehavior {
     public record FindReplicas(long index, Consumer<Set<Long>> reply) implements Shared {}
 
     /** A peer has acknowledged snapshot chunks. */
-    public record SnapshotAcknowledged(SnapshotAck ack) implements Shared {}
+    public record SnapshotAcknowledged(SnapshotAck ack) implements ForLeader {}
 
-    record FromSender(SnapshotSender.Finished finished) implements Shared {}
+    record FromSender(SnapshotSender.Finished finished) implements ForLeader {}
 
     record FromReceiver(SnapshotReceiver.OpenResponse response) implements Shared {}
 
-    record FromWalReader(Event.LogRead read) implements Shared {}
+    record FromWalReader(Event.LogRead read) implements ForLeader {}
 
     record FromWalWriter(WalWriter.Event event) implements Shared {}
 
@@ -107,7 +113,7 @@ public final class RaftNode extends RoleBehavior {
     }
 
     /** Appends that the {@link CommitNotifier} delayed may be due. */
-    enum CommitNotificationDue implements Shared {
+    enum CommitNotificationDue implements ForLeader {
         INSTANCE
     }
 
@@ -116,7 +122,7 @@ public final class RaftNode extends RoleBehavior {
         INSTANCE
     }
 
-    enum Tick implements Shared {
+    enum Tick implements Command {
         INSTANCE
     }
 
@@ -158,9 +164,21 @@ public final class RaftNode extends RoleBehavior {
             case ChangeMembers change -> driver.onChangeMembers(change);
             case TransferLeadership transfer -> driver.onTransferLeadership(transfer);
             // Peers resend their messages, and nothing else can arrive before the WAL is recovered.
-            case Shared ignored -> {}
+            case Command ignored -> {}
         }
         return this;
+    }
+
+    @Override
+    public Behavior<Command> onSignal(Signal signal) {
+        return failWithChild(signal);
+    }
+
+    /** Fails the node if its WAL writer or its applier has failed. */
+    static Behavior<Command> failWithChild(Signal signal) {
+        if (signal instanceof ChildFailed failed)
+            throw new IllegalStateException(failed.getRef().path().name() + " failed", failed.cause());
+        return Behaviors.unhandled();
     }
 
     private Behavior<Command> onRecovered(WalWriter.Recovered recovered) {
@@ -169,7 +187,7 @@ public final class RaftNode extends RoleBehavior {
             // timeout.
             timers.startTimerAtFixedRate(Tick.INSTANCE, dependencies.config().heartbeat());
             driver.start(recovered);
-            return new FollowerBehavior(getContext(), driver).next();
+            return driver.next();
         });
     }
 }

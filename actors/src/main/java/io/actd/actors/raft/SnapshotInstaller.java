@@ -46,7 +46,12 @@ final class SnapshotInstaller {
     private void begin(SnapshotMetadata snapshot) {
         current = snapshot;
         metrics.installing(true);
-        receiver.tell(new SnapshotReceiver.Open(snapshot, replyTo));
+        open();
+    }
+
+    /** Has the current snapshot loaded. This is repeated if the applier had to free its index first. */
+    void open() {
+        receiver.tell(new SnapshotReceiver.Open(Objects.requireNonNull(current), replyTo));
     }
 
     /** Handles the receiver's response. Returns an event for the Raft core, or null if there is none. */
@@ -57,6 +62,10 @@ final class SnapshotInstaller {
                 opened = success.snapshot();
                 wal.restart(success.metadata());
                 wal.writeNext();
+                yield null;
+            }
+            case SnapshotReceiver.NeedsMemory needed -> {
+                applier.tell(Applier.ReleaseIndex.INSTANCE);
                 yield null;
             }
             // If a newer snapshot was requested meanwhile, the Raft core keeps waiting for that one.

@@ -27,8 +27,4 @@ final class UnappliedLeaseChanges {
     boolean contains(long leaseId, long appliedIndex) {
         return indices.getOrDefault(leaseId, 0L) > appliedIndex;
     }
-
-    void clear() {
-        indices.clear();
-    }
 }

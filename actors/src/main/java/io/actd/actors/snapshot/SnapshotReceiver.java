@@ -59,6 +59,9 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     /** The snapshot is loaded. It takes effect once the WAL records it. */
     public record Opened(SnapshotMetadata metadata, ReceivedSnapshot snapshot) implements OpenResponse {}
 
+    /** The snapshot is complete, but can be loaded only after the applier has freed the key index of the current store. */
+    public record NeedsMemory(SnapshotMetadata metadata) implements OpenResponse {}
+
     /** The snapshot is incomplete, was superseded by a newer one, or cannot be loaded. */
     public record Unavailable(SnapshotMetadata metadata) implements OpenResponse {}
 
@@ -296,6 +299,10 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
 
         if (complete == null || !complete.metadata().id().equals(metadata.id())) {
             open.replyTo().tell(new Unavailable(metadata));
+            return;
+        }
+        if (dependencies.state().mustReleaseIndex()) {
+            open.replyTo().tell(new NeedsMemory(metadata));
             return;
         }
         var backend = complete.backend();

@@ -7,7 +7,9 @@ import io.actd.persistence.environment.Clock;
 import io.actd.raft.SnapshotMetadata;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
@@ -26,7 +28,7 @@ public final class SnapshotSenders<C> {
     private final Map<Long, Transfer> running = new HashMap<>();
     private final SnapshotPacer pacer;
 
-    private long lastTransferId;
+    private final LongSupplier transferIds;
 
     /** The entry whose commit is being timed, or 0 if there is none. */
     private long timedIndex;
@@ -39,7 +41,10 @@ public final class SnapshotSenders<C> {
      * @param wrapFinished wraps a transfer's result in a message for the owner, which then calls {@link #onFinished}
      */
     public SnapshotSenders(
-            ActorContext<C> context, SnapshotDependencies source, Function<SnapshotSender.Finished, C> wrapFinished) {
+            ActorContext<C> context,
+            SnapshotDependencies source,
+            LongSupplier transferIds,
+            Function<SnapshotSender.Finished, C> wrapFinished) {
 
         this.context = context;
         this.clock = source.environment().clock();
@@ -47,15 +52,18 @@ public final class SnapshotSenders<C> {
         this.pacer = new SnapshotPacer(source.settings().chunkBytes());
         this.wrapFinished = wrapFinished;
         this.finishedAdapter = context.messageAdapter(SnapshotSender.Finished.class, wrapFinished::apply);
-        // Later processes start with higher ids, so that a receiver can distinguish a new transfer from a delayed
-        // chunk.
-        this.lastTransferId = clock.epochMillis() << 16;
+        this.transferIds = transferIds;
+    }
+
+    /** Returns the IDs for all transfers of a process. A later process has higher ones, so that a receiver recognizes a delayed chunk. */
+    public static LongSupplier newTransferIds(Clock clock) {
+        return new AtomicLong(clock.epochMillis() << 16)::incrementAndGet;
     }
 
     /** Starts sending a snapshot to the peer, silently canceling any transfer to it. */
     public void start(long peer) {
         stop(peer);
-        long id = ++lastTransferId;
+        long id = transferIds.getAsLong();
         var name = "snapshot-sender-" + id;
         var behavior = Supervision.stopOnFailure(
                 SnapshotSender.create(source, peer, id, pacer, finishedAdapter),
@@ -100,7 +108,6 @@ public final class SnapshotSenders<C> {
 
     /** Cancels all transfers after this member has lost leadership. */
     public void stopAll() {
-        timedIndex = 0;
         for (var peer : running.keySet().toArray(Long[]::new)) stop(peer);
     }
 

@@ -153,6 +153,14 @@ class SnapshotInstallTest {
 
     /** A snapshot of the leader's current store, as the receiver would provide it. */
     private ReceivedSnapshot received() {
+        if (state.mustReleaseIndex()) {
+            applier.tell(Applier.ReleaseIndex.INSTANCE);
+            owner.fishForMessage(
+                    Duration.ofSeconds(60),
+                    report -> report instanceof Applier.IndexReleased
+                            ? FishingOutcomes.complete()
+                            : FishingOutcomes.continueAndIgnore());
+        }
         var store = receivedStore();
         return new ReceivedSnapshot(
                 store.name(), state.load(new BufferedBackend(store.backend(), environment.failpoints())));

@@ -117,12 +117,4 @@ class CommitNotifierTest {
         pass(CommitNotifier.DELAY);
         assertEquals(2, sent.size());
     }
-
-    @Test
-    void leadershipLost_dropsDelayedAppends() {
-        committed(2, 7);
-        notifier.stop();
-        pass(CommitNotifier.DELAY);
-        assertEquals(List.of(), sent);
-    }
 }

@@ -77,12 +77,4 @@ class HeartbeatMonitorTest {
         sentTo(2, 401);
         assertEquals(List.of("late"), reported);
     }
-
-    @Test
-    void leadershipLost_nextHeartbeatIsNotLate() {
-        sentTo(2, 0);
-        heartbeats.stop();
-        sentTo(2, 5000);
-        assertEquals(List.of(), reported);
-    }
 }

@@ -163,7 +163,11 @@ final class SnapshotTransferFixture implements AutoCloseable {
         var source = new SnapshotDependencies(
                 identity, new FaultyTransport(), leader, stores, room, environment, settings, metrics);
         return Behaviors.setup(context -> {
-            var senders = new SnapshotSenders<Owner>(context, source, Owner.FromSender::new);
+            var senders = new SnapshotSenders<Owner>(
+                    context,
+                    source,
+                    SnapshotSenders.newTransferIds(source.environment().clock()),
+                    Owner.FromSender::new);
             return Behaviors.receive(Owner.class)
                     .onAnyMessage(message -> {
                         switch (message) {
