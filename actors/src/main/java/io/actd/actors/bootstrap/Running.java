@@ -97,10 +97,6 @@ final class Running implements StartState {
     @Override
     public void onTick() {
         var member = member();
-        if (hasOnlyOldPeers()) {
-            context.addresses.learn(context.flags.peerUrls(), context.nanos());
-            context.flags.peerUrls().stream().filter(ownAddresses()::contains).forEach(context.reachedAt::add);
-        }
         var all = context.addresses.all();
         var due = member == null ? all : due(member);
         searching = !due.isEmpty();
@@ -245,20 +241,7 @@ final class Running implements StartState {
         var recorded = member.cluster().peerUrlsOf(memberId);
         return reachable
                 || member.voters().stream().allMatch(voter -> voter == memberId)
-                || !Collections.disjoint(context.reachedAt, recorded)
-                || (hasOnlyOldPeers()
-                        && (!Collections.disjoint(context.flags.peerUrls(), recorded)
-                                || !Collections.disjoint(ownAddresses(), recorded)));
-    }
-
-    /** Peers of release 0.2.0 do not dial back. While there are no others, the best evidence for a URL is that it leads here from here. */
-    private boolean hasOnlyOldPeers() {
-        var peers = context.responses().values().stream().filter(this::isPeer).toList();
-        return !peers.isEmpty() && peers.stream().allMatch(response -> response.getProcessId() == 0);
-    }
-
-    private Set<String> ownAddresses() {
-        return Maps.filterValues(context.addresses.responses(), context::isOwn).keySet();
+                || !Collections.disjoint(context.reachedAt, recorded);
     }
 
     private void checkDuplicateBootstrap(LocalMember member) {

@@ -4,8 +4,8 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import io.actd.actors.bootstrap.StartProtocol.Ask;
 import io.actd.actors.bootstrap.StartProtocol.Effect;
+import io.actd.actors.bootstrap.StartProtocol.Observation;
 import io.actd.actors.bootstrap.StartProtocol.Query;
-import io.actd.actors.bootstrap.StartProtocol.Snapshot;
 import io.actd.actors.bootstrap.StartProtocol.Stop;
 import io.actd.actors.bootstrap.StartProtocol.Supersede;
 import io.actd.protocol.join.ClusterInfoRequest;
@@ -42,7 +42,7 @@ public final class StartContext {
     /** The advertised peer URLs at which another process has reached this one. */
     final Set<String> reachedAt = new TreeSet<>();
 
-    Snapshot now;
+    Observation now;
 
     /** The ID of the recovered incarnation that has last contacted this process at an address from its own flags; 0 if none has. */
     private long expectedBy;
@@ -50,7 +50,7 @@ public final class StartContext {
     private final List<Effect> effects = new ArrayList<>();
     private String dialBackErrors = "";
 
-    StartContext(StartFlags flags, long processId, Snapshot now) {
+    StartContext(StartFlags flags, long processId, Observation now) {
         this.flags = flags;
         this.processId = processId;
         this.startNanos = now.nanos();
@@ -58,14 +58,14 @@ public final class StartContext {
     }
 
     /** Begins a step. The configured addresses are the discovered ones and the peer URLs in the membership. */
-    void begin(Snapshot snapshot, List<String> discovered) {
-        now = snapshot;
+    void begin(Observation observation, List<String> discovered) {
+        now = observation;
         effects.clear();
         var configured = new HashSet<>(discovered);
-        var member = snapshot.member();
+        var member = observation.member();
         if (member != null && member.cluster().members().size() > 1)
             member.cluster().members().forEach(each -> configured.addAll(each.getPeerURLsList()));
-        addresses.update(configured, snapshot.nanos());
+        addresses.update(configured, observation.nanos());
     }
 
     /** Returns whether a text from another process is a peer URL of at most 300 characters. */

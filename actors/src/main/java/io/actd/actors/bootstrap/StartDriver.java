@@ -4,8 +4,8 @@ import com.google.common.base.Ascii;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.bootstrap.StartProtocol.Effect;
 import io.actd.actors.bootstrap.StartProtocol.Event;
+import io.actd.actors.bootstrap.StartProtocol.Observation;
 import io.actd.actors.bootstrap.StartProtocol.Query;
-import io.actd.actors.bootstrap.StartProtocol.Snapshot;
 import io.actd.actors.bootstrap.StartProtocol.StartMember;
 import io.actd.actors.bootstrap.StartProtocol.Stop;
 import io.actd.actors.cluster.StatusExchange;
@@ -109,7 +109,7 @@ public final class StartDriver {
     public void start() {
         begin(() -> {
             disk = DiskIdentity.claim(environment, config.walDir(), flags.name());
-            return StartProtocol.first(flags, processId, snapshot(), disk);
+            return StartProtocol.first(flags, processId, observe(), disk);
         });
     }
 
@@ -130,7 +130,7 @@ public final class StartDriver {
             rejoins = true;
             disk = DiskIdentity.generate(environment, flags.name());
             this.formerPeerUrls = formerPeerUrls;
-            return StartProtocol.rejoin(flags, processId, snapshot(), disk, incarnationId);
+            return StartProtocol.rejoin(flags, processId, observe(), disk, incarnationId);
         });
     }
 
@@ -139,7 +139,7 @@ public final class StartDriver {
         begin(() -> {
             var stored = DiskIdentity.read(environment.disk(), config.walDir());
             return StartProtocol.restart(
-                    flags, processId, snapshot(), wal, stored == null ? Incarnation.UNKNOWN : stored.incarnation());
+                    flags, processId, observe(), wal, stored == null ? Incarnation.UNKNOWN : stored.incarnation());
         });
     }
 
@@ -221,14 +221,14 @@ public final class StartDriver {
         host.schedule(protocol().tickInterval(), this::onTimer);
     }
 
-    private Snapshot snapshot() {
+    private Observation observe() {
         var clock = environment.clock();
-        return new Snapshot(
+        return new Observation(
                 clock.nanoTime(), clock.epochMillis(), member == null ? null : LocalMember.of(member, caughtUp));
     }
 
     private void step(Event event) {
-        var effects = protocol().step(event, snapshot());
+        var effects = protocol().step(event, observe());
         notReadyReason = protocol().notReadyReason();
         if (member != null) member.setNotReadyReason(notReadyReason);
         effects.forEach(this::execute);

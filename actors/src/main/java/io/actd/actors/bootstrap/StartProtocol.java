@@ -37,7 +37,7 @@ public final class StartProtocol {
      * @param nanos the time on a monotonic clock
      * @param member null until the member has opened its files
      */
-    public record Snapshot(
+    public record Observation(
             long nanos, long epochMillis, @Nullable LocalMember member) {}
 
     /** Something that has happened. */
@@ -146,7 +146,7 @@ public final class StartProtocol {
      *
      * @param processId random for each start, and not 0
      */
-    public static StartProtocol first(StartFlags flags, long processId, Snapshot now, DiskIdentity disk) {
+    public static StartProtocol first(StartFlags flags, long processId, Observation now, DiskIdentity disk) {
         var context = new StartContext(flags, processId, now);
         return new StartProtocol(context, new Joining(context, disk, null));
     }
@@ -158,14 +158,14 @@ public final class StartProtocol {
      * @param incarnationId the incarnation that it has belonged to, which its {@link JoinRules} may insist on; 0 for any
      */
     public static StartProtocol rejoin(
-            StartFlags flags, long processId, Snapshot now, DiskIdentity disk, long incarnationId) {
+            StartFlags flags, long processId, Observation now, DiskIdentity disk, long incarnationId) {
         var context = new StartContext(flags, processId, now);
         return new StartProtocol(context, new Joining(context, disk, incarnationId));
     }
 
     /** Begins the start of a member with a WAL. */
     public static StartProtocol restart(
-            StartFlags flags, long processId, Snapshot now, WalMetadata wal, Incarnation incarnation) {
+            StartFlags flags, long processId, Observation now, WalMetadata wal, Incarnation incarnation) {
         var context = new StartContext(flags, processId, now);
         context.warmUp.onRestart();
         var response = ClusterInfoResponse.newBuilder()
@@ -175,7 +175,7 @@ public final class StartProtocol {
     }
 
     /** Handles an event, and returns what to do. */
-    public List<Effect> step(Event event, Snapshot now) {
+    public List<Effect> step(Event event, Observation now) {
         if (stopped) return List.of();
         boolean first = discovered == null;
         if (event instanceof Discovered(var addresses)) discovered = addresses;

@@ -283,6 +283,6 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     }
 
     private static boolean isOtherProcess(PeerConnection one, PeerConnection other) {
-        return one.remote.getIncarnation() != other.remote.getIncarnation();
+        return one.remote.getProcessId() != other.remote.getProcessId();
     }
 }

@@ -129,7 +129,7 @@ public sealed interface PeerMessage {
     /**
      * The response to a {@link Query}.
      *
-     * @param id the ID of the query; 0 in a status from release 0.2.0
+     * @param id the ID of the query
      */
     record QueryResponse(long from, long to, long id, com.google.protobuf.Message body) implements PeerMessage {}
 

@@ -78,7 +78,7 @@ public final class PeerQueries {
     public void onResponse(PeerMessage.QueryResponse response) {
         var key = new Key(response.from(), response.body().getClass());
         var query = pending.get(key);
-        if (query == null || (response.id() != query.id() && response.id() != 0)) return;
+        if (query == null || response.id() != query.id()) return;
         if (pending.remove(key, query))
             system.executionContext().execute(() -> query.response().complete(Optional.of(response.body())));
     }

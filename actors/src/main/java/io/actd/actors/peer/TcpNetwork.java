@@ -111,7 +111,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
             return;
         }
         var sender = request.getSender();
-        if (sender.getHistoryId() != open.hello().getHistoryId() && request.getType() == ChannelType.STREAM) {
+        if (sender.getIncarnationId() != open.hello().getIncarnationId() && request.getType() == ChannelType.STREAM) {
             onOtherIncarnation.accept(sender.getPeerUrlsList());
         }
         var error = check(request, open.hello());
@@ -131,11 +131,14 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     /** Null if the channel may be opened (track record M4). */
     private static @Nullable String check(OpenChannel request, Hello self) {
         var sender = request.getSender();
-        if (sender.getHistoryId() != self.getHistoryId()) {
+        if (sender.getIncarnationId() != self.getIncarnationId()) {
             return CLUSTER_MISMATCH
                     + String.format(
                             ": member %x has incarnation %x, member %x has %x; restart the wrong one with an empty data directory",
-                            sender.getMemberId(), sender.getHistoryId(), self.getMemberId(), self.getHistoryId());
+                            sender.getMemberId(),
+                            sender.getIncarnationId(),
+                            self.getMemberId(),
+                            self.getIncarnationId());
         }
         if (request.getTo() != self.getMemberId()) {
             return String.format("member ID mismatch: dialed %x, reached %x", request.getTo(), self.getMemberId());
@@ -184,9 +187,9 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
                         environment.failpoints()),
                 "reachability-monitor");
         var hello = Hello.newBuilder()
-                .setHistoryId(self.clusterId())
+                .setIncarnationId(self.clusterId())
                 .setMemberId(self.memberId())
-                .setIncarnation(processId)
+                .setProcessId(processId)
                 .setArteryUrl(cluster.arteryUrl())
                 .build();
         // A longer message would not fit into the heap when it is decoded, logged and applied.

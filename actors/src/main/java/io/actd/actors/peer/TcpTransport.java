@@ -167,7 +167,7 @@ final class TcpTransport implements PeerTransport {
                 .build();
         return dialer.dial(url, request, PeerIo.HANDSHAKE_TIMEOUT, () -> {}, (channel, response) -> {
             var responder = response.getResponder();
-            if (responder.getMemberId() != memberId || responder.getHistoryId() != hello.getHistoryId()) {
+            if (responder.getMemberId() != memberId || responder.getIncarnationId() != hello.getIncarnationId()) {
                 throw new IllegalArgumentException("another member has responded");
             }
             return PeerConnection.of(channel, responder, type, null, context);

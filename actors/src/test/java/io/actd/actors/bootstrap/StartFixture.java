@@ -8,8 +8,8 @@ import com.google.common.collect.Lists;
 import io.actd.actors.bootstrap.StartProtocol.Ask;
 import io.actd.actors.bootstrap.StartProtocol.Effect;
 import io.actd.actors.bootstrap.StartProtocol.Event;
+import io.actd.actors.bootstrap.StartProtocol.Observation;
 import io.actd.actors.bootstrap.StartProtocol.Query;
-import io.actd.actors.bootstrap.StartProtocol.Snapshot;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
@@ -40,17 +40,17 @@ public final class StartFixture {
         @Nullable
         public LocalMember member;
 
-        private Process(List<String> discovered, Function<Snapshot, StartProtocol> factory) {
+        private Process(List<String> discovered, Function<Observation, StartProtocol> factory) {
             this.discovered = discovered;
-            this.protocol = factory.apply(snapshot());
+            this.protocol = factory.apply(observe());
         }
 
-        private Snapshot snapshot() {
-            return new Snapshot(nanos, 1_000_000 + (nanos - START_NANOS) / 1_000_000, member);
+        private Observation observe() {
+            return new Observation(nanos, 1_000_000 + (nanos - START_NANOS) / 1_000_000, member);
         }
 
         public void step(Event event) {
-            for (var effect : protocol.step(event, snapshot())) {
+            for (var effect : protocol.step(event, observe())) {
                 effects.add(effect);
                 if (effect instanceof Ask(var query)) inFlight.add(() -> deliver(this, query));
             }
@@ -103,7 +103,7 @@ public final class StartFixture {
     }
 
     /** Starts a process at this address, in place of any other. The factory receives a process ID. */
-    public Process start(String name, List<String> discovered, BiFunction<Long, Snapshot, StartProtocol> factory) {
+    public Process start(String name, List<String> discovered, BiFunction<Long, Observation, StartProtocol> factory) {
         var process = new Process(discovered, now -> factory.apply(++lastProcessId, now));
         responses.remove(url(name));
         processes.put(url(name), process);

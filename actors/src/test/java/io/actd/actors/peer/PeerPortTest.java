@@ -81,8 +81,9 @@ class PeerPortTest {
     private Socket openChannel(long memberId) throws IOException {
         var request = HandshakeRequest.newBuilder();
         request.getOpenChannelBuilder()
-                .setSender(
-                        Hello.newBuilder().setHistoryId(SampleMessages.CLUSTER).setMemberId(memberId))
+                .setSender(Hello.newBuilder()
+                        .setIncarnationId(SampleMessages.CLUSTER)
+                        .setMemberId(memberId))
                 .setTo(2)
                 .setType(ChannelType.STREAM);
         var socket = connect(PREFACE, frame(request.build()));
