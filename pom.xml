@@ -89,6 +89,7 @@
     <surefire.version>3.5.4</surefire.version> <!-- later ones ask for Maven 3.9 -->
     <!-- true in the modules that are not published. -->
     <maven.deploy.skip>false</maven.deploy.skip>
+    <maven.source.skip>${maven.deploy.skip}</maven.source.skip>
     <!-- The client libraries check their Javadoc. What a method returns stands in its summary. -->
     <doclint>none</doclint>
     <!-- false: the package phase also runs members and tools to create their AOT caches. -->
@@ -319,6 +320,11 @@
         </configuration>
       </plugin>
       <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId></plugin>
+      <!-- After the phases that bin/actd and ./check run, and before the artifacts are signed and installed. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId>
+        <executions><execution><id>sources</id><phase>post-integration-test</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -330,7 +336,6 @@
       <properties>
         <maven.install.skip>true</maven.install.skip>
         <maven.javadoc.skip>${maven.deploy.skip}</maven.javadoc.skip>
-        <maven.source.skip>${maven.deploy.skip}</maven.source.skip>
         <staging.directory>${maven.multiModuleProjectDirectory}/target/staging</staging.directory>
       </properties>
       <build>
@@ -350,10 +355,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId>
             <executions><execution><id>javadoc</id><goals><goal>jar</goal></goals></execution></executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId>
-            <executions><execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution></executions>
           </plugin>
         </plugins>
       </build>
@@ -407,10 +408,9 @@
         </plugins>
       </build>
     </profile>
-    <!-- Error Prone and NullAway as errors. On unless -Dfast is given. -->
+    <!-- Error Prone and NullAway as errors. ./check turns this profile on. -->
     <profile>
       <id>quality</id>
-      <activation><property><name>!fast</name></property></activation>
       <build>
         <plugins>
           <plugin>

@@ -28,7 +28,7 @@ jobs:
           MAVEN_GPG_PASSPHRASE: ${{ secrets.MAVEN_GPG_PASSPHRASE }}
       - name: Run the README's commands from the archive and the image
         run: >
-          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" mvn -B -Dfast -pl multi-jvm-tests -am verify
+          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" mvn -B -pl multi-jvm-tests -am verify
           -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dexcluded.tags=none -Dit.test=ReleaseIT
       - uses: actions/upload-artifact@v5
         with: {name: release, path: deploy/target/release, compression-level: 0, if-no-files-found: error}

@@ -67,7 +67,7 @@ ensure_built() (
     rm -rf node/target/actd cli/target/tools
     # On this JDK Maven compiles in its own JVM, which exits before C2 would pay off.
     export JAVA_HOME="$jdk" MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS-}"
-    mvn -B -T 2 -Dfast -Dmaven.test.skip -pl node,cli -am package 2>&1 9>&- | tee "$log" | print_progress
+    mvn -B -T 2 -Dmaven.test.skip -pl node,cli -am package 2>&1 9>&- | tee "$log" | print_progress
     if ! grep -q 'BUILD SUCCESS' "$log"; then
         grep -m 20 '^\[ERROR\]' "$log" || tail -n 20 "$log"
         echo "$program: the build failed; see $log"

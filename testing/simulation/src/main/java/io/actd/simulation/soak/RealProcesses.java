@@ -28,16 +28,16 @@ final class RealProcesses {
 
     /** All tests of all modules except {@code multi-jvm-tests}, whose fault tests would take hours at this scale. */
     private static final String FULL_TESTS = """
-            mvn -B -Dfast -pl '!multi-jvm-tests' verify -Dexcluded.tags=nothing -Dactd.windows=10000 \
+            mvn -B -pl '!multi-jvm-tests' verify -Dexcluded.tags=nothing -Dactd.windows=10000 \
             -Dsimulation.seeds=2400 -Dsimulation.twice=2400 -Dsimulation.each=2 -Dsimulation.part=1 -Dfaults.scale=8 -Djoin.rounds=50""";
 
     /** The Pekko plugins again, with the newest Pekko and against etcd. */
     private static final String PLUGIN_TESTS = """
-            mvn -B -Dfast -pl clients/pekko-persistence -am verify -Dexcluded.tags=nothing -Dactd.etcd="$(testing/bench/get-etcd)" -Dpekko.version=1.7.0 \
+            mvn -B -pl clients/pekko-persistence -am verify -Dexcluded.tags=nothing -Dactd.etcd="$(testing/bench/get-etcd)" -Dpekko.version=1.7.0 \
             -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='io.actd.pekko.**.*IT' -Dfailsafe.failIfNoSpecifiedTests=false""";
 
     private static final String MULTI_JVM_TESTS = """
-            mvn -B -Dfast -Daot.skip=false -pl multi-jvm-tests -am verify -Dexcluded.tags=nothing -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
+            mvn -B -Daot.skip=false -pl multi-jvm-tests -am verify -Dexcluded.tags=nothing -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
             -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test=""";
 
     /** The multi-JVM tests that depend on the storage engine. */
@@ -78,7 +78,7 @@ final class RealProcesses {
 
     /** Packages actd; returns true if that succeeded. */
     boolean build() throws IOException {
-        var packaging = "mvn -B -q -Dfast -Daot.skip=false -DskipTests -pl node,cli,multi-jvm-tests -am package";
+        var packaging = "mvn -B -q -Daot.skip=false -DskipTests -pl node,cli,multi-jvm-tests -am package";
         var log = Files.createDirectories(target.resolve("soak")).resolve("package.log");
         boolean ok = succeeds(packaging, log);
         if (!ok) System.out.println("multi-JVM tests: packaging failed, see " + log);
