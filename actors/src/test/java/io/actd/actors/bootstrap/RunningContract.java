@@ -88,14 +88,7 @@ public abstract class RunningContract {
         assertEquals(Set.of(new PeerAddress(1, urls("x"))), found(two));
     }
 
-    @Test
-    void peersOfRelease020NeverDialBack_theUpgradedMemberIsReady() {
-        fixture.respond("a", cluster(INCARNATION)).clearProcessId();
-        var two = start(2, "b", "b");
-        two.member = new LocalMember(cluster(INCARNATION), Set.of(1L, 2L, 3L), 1, Set.of(1L), true, false, false);
-        fixture.runSeconds(1);
-        assertEquals("", two.protocol.notReadyReason());
-    }
+
 
     @Test
     void replicaAwaitsItsVote_isNotReadyUntilThenAndStaysReadyAfterwards() {

@@ -1,5 +1,6 @@
 package io.actd.actors.bootstrap;
 
+import io.actd.protocol.join.ClusterInfoRequest;
 import static io.actd.actors.bootstrap.StartFixture.ELECTION_TIMEOUT;
 import static io.actd.actors.bootstrap.StartFixture.member;
 import static io.actd.actors.bootstrap.StartFixture.urls;
@@ -33,7 +34,8 @@ class WarmUpRulesTest {
 
     @BeforeEach
     void catchUp() {
-        fixture.respond("a", CLUSTER).clearProcessId();
+        fixture.respond("a", CLUSTER);
+two.step(new StartProtocol.Requested(ClusterInfoRequest.newBuilder().setIncarnation(ClusterDescription.encode(INCARNATION)).setProcessId(77).setAddressIsConfigured(true).build()));
         follow(1);
         fixture.runSeconds(0.3);
     }

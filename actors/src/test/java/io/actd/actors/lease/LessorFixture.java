@@ -1,5 +1,7 @@
 package io.actd.actors.lease;
 
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -48,7 +50,8 @@ final class LessorFixture implements AutoCloseable {
     LessorFixture(SingleMemberLog member) {
         this.member = member;
         var behavior = Lessor.create(member, member, SETTINGS, clock, MemberMetrics.NONE);
-        lessor = kit.spawn(Supervision.restartOnFailure(behavior, new Failpoints()));
+        // A backoff would never end, because the test controls the timers.
+lessor = kit.spawn(Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()));
         member.onChanges(changes -> lessor.tell(new Lessor.Changed(changes)));
         settle();
     }

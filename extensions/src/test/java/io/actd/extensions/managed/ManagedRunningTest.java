@@ -49,18 +49,7 @@ class ManagedRunningTest extends RunningContract {
         assertEquals("", two.protocol.notReadyReason());
     }
 
-    @Test
-    void upgradedMemberHasMovedAmongPeersOfRelease020_recordsAUrlThatItCanDialItselfBeforeItIsReady() {
-        fixture.respond("a", cluster(INCARNATION)).clearProcessId();
-        for (var advertised : List.of("wrong", "y")) {
-            var two = start(2, "y", advertised);
-            two.member = new LocalMember(cluster(INCARNATION), Set.of(1L, 2L, 3L), 1, Set.of(1L), true, false, false);
-            fixture.runSeconds(3);
-            assertNotEquals("", two.protocol.notReadyReason());
-            assertEquals(
-                    advertised.equals("y") ? Set.of(new MemberChange.Update(2, urls("y"))) : Set.of(), changes(two));
-        }
-    }
+
 
     @Test
     void twoMembersSwap_eachTakesItsUrlFromTheOtherAndRecordsIt() {

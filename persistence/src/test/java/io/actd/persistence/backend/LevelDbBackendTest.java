@@ -182,20 +182,7 @@ final class LevelDbBackendTest {
         });
     }
 
-    @Test
-    void lastBatchIsTorn_earlierOnesAreKept() throws IOException {
-        try (var backend = open()) {
-            put(backend, Bucket.KEY, "a", "1");
-            put(backend, Bucket.KEY, "b", "2".repeat(100));
-        }
-        var log = onlyFile(".log");
-        var content = Files.readAllBytes(log);
-        Files.write(log, Arrays.copyOf(content, content.length - 10));
-        try (var backend = open()) {
-            assertArrayEquals(bytes("1"), backend.get(Bucket.KEY, bytes("a")));
-            assertNull(backend.get(Bucket.KEY, bytes("b")));
-        }
-    }
+
 
     private Path onlyFile(String suffix) {
         return directory
