@@ -88,8 +88,6 @@ public abstract class RunningContract {
         assertEquals(Set.of(new PeerAddress(1, urls("x"))), found(two));
     }
 
-
-
     @Test
     void replicaAwaitsItsVote_isNotReadyUntilThenAndStaysReadyAfterwards() {
         var one = start(1, "a", "a");

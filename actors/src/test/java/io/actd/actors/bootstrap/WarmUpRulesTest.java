@@ -1,6 +1,5 @@
 package io.actd.actors.bootstrap;
 
-import io.actd.protocol.join.ClusterInfoRequest;
 import static io.actd.actors.bootstrap.StartFixture.ELECTION_TIMEOUT;
 import static io.actd.actors.bootstrap.StartFixture.member;
 import static io.actd.actors.bootstrap.StartFixture.urls;
@@ -12,6 +11,7 @@ import io.actd.actors.bootstrap.StartProtocol.Serve;
 import io.actd.actors.bootstrap.StartProtocol.StartWarmUp;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.wal.WalMetadata;
+import io.actd.protocol.join.ClusterInfoRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,11 @@ class WarmUpRulesTest {
     @BeforeEach
     void catchUp() {
         fixture.respond("a", CLUSTER);
-two.step(new StartProtocol.Requested(ClusterInfoRequest.newBuilder().setIncarnation(ClusterDescription.encode(INCARNATION)).setProcessId(77).setAddressIsConfigured(true).build()));
+        two.step(new StartProtocol.Requested(ClusterInfoRequest.newBuilder()
+                .setIncarnation(ClusterDescription.encode(INCARNATION))
+                .setProcessId(77)
+                .setAddressIsConfigured(true)
+                .build()));
         follow(1);
         fixture.runSeconds(0.3);
     }

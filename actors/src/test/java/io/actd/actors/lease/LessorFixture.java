@@ -1,7 +1,5 @@
 package io.actd.actors.lease;
 
-import org.apache.pekko.actor.typed.SupervisorStrategy;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -9,8 +7,6 @@ import com.google.protobuf.ByteString;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.member.ManualClock;
-import io.actd.actors.supervision.Supervision;
-import io.actd.persistence.environment.Failpoints;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -29,6 +25,8 @@ import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** A lessor with its own member, and a clock that the test advances. */
 final class LessorFixture implements AutoCloseable {
@@ -51,7 +49,7 @@ final class LessorFixture implements AutoCloseable {
         this.member = member;
         var behavior = Lessor.create(member, member, SETTINGS, clock, MemberMetrics.NONE);
         // A backoff would never end, because the test controls the timers.
-lessor = kit.spawn(Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()));
+        lessor = kit.spawn(Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()));
         member.onChanges(changes -> lessor.tell(new Lessor.Changed(changes)));
         settle();
     }

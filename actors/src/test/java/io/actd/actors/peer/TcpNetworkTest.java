@@ -63,7 +63,9 @@ class TcpNetworkTest {
         one.awaitChannelsTo(two);
         var sent = new ArrayList<>(List.of(SampleMessages.hugeAppend(4 << 20)));
         SampleMessages.all()
-                .filter(message -> !(message instanceof PeerMessage.SnapshotChunk || message instanceof PeerMessage.RecordResponse)).forEach(sent::add);
+                .filter(message -> !(message instanceof PeerMessage.SnapshotChunk
+                        || message instanceof PeerMessage.RecordResponse))
+                .forEach(sent::add);
         sent.forEach(one.transport::send);
         for (var message : sent) assertEquals(message, two.receive());
         one.await(() -> one.toPeers.usedBytes() == 0);

@@ -45,7 +45,10 @@ record Importer(Path dataDir, @Nullable Path walDir) {
                 }
                 // If etcd is running, its WAL may have grown since the first read, which is harmless.
                 var tail = WalTail.after(applied.index(), readWal(wal, etcd));
-                created.finish(applied, tail.inRecoveryTerm(DataDirBuilder.ENVIRONMENT.clock()), Incarnation.legacy(tail.owner().clusterId()));
+                created.finish(
+                        applied,
+                        tail.inRecoveryTerm(DataDirBuilder.ENVIRONMENT.clock()),
+                        Incarnation.legacy(tail.owner().clusterId()));
                 return applied.index();
             }
         }

@@ -3,11 +3,9 @@ package io.actd.extensions.managed;
 import static io.actd.actors.bootstrap.StartFixture.member;
 import static io.actd.actors.bootstrap.StartFixture.urls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.api.MemberChange;
-import io.actd.actors.bootstrap.LocalMember;
 import io.actd.actors.bootstrap.MembershipMode;
 import io.actd.actors.bootstrap.RunningContract;
 import io.actd.actors.bootstrap.StartFixture.Process;
@@ -48,8 +46,6 @@ class ManagedRunningTest extends RunningContract {
         fixture.runSeconds(1);
         assertEquals("", two.protocol.notReadyReason());
     }
-
-
 
     @Test
     void twoMembersSwap_eachTakesItsUrlFromTheOtherAndRecordsIt() {

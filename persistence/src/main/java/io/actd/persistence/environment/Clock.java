@@ -33,7 +33,7 @@ public interface Clock {
 
     /** Blocks the thread until the latch is open, or at most for this long. A clock whose time is virtual may return at once. */
     default void await(CountDownLatch latch, Duration timeout) {
-        Uninterruptibles.awaitUninterruptibly(latch, timeout);
+        var unused = Uninterruptibles.awaitUninterruptibly(latch, timeout);
     }
 
     static Clock system() {

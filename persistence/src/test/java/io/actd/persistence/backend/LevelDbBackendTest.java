@@ -182,8 +182,6 @@ final class LevelDbBackendTest {
         });
     }
 
-
-
     private Path onlyFile(String suffix) {
         return directory
                 .resolve("db")

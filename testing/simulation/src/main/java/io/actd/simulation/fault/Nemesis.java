@@ -387,7 +387,7 @@ public final class Nemesis {
     /** The fault ends with the scrub, so the repair must fit into the time in which a cluster recovers from any other fault. */
     private void damageStore(Host host, Fault fault, int attempts) {
         if (finished || attempts == 0) return;
-        var kind = FileDamage.Kind.values()[fault.argument()];
+        var kind = List.of(FileDamage.Kind.values()).get(fault.argument());
         if (damagedStores.damage(host, kind)) {
             count(fault);
             undoAfter(fault, DamagedStores.dailyScrub(host, kind));
