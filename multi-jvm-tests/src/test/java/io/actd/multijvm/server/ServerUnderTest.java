@@ -27,6 +27,6 @@ public enum ServerUnderTest {
 
     /** The exit status after SIGTERM (spec OP-62). Java reports 143 for a process that the signal has killed. */
     public int terminatedStatus() {
-        return this == ACTD ? 0 : 128 + 15;
+        return this == ETCD ? 128 + 15 : 0;
     }
 }
