@@ -205,6 +205,22 @@ class DoctorTest {
     }
 
     @Test
+    void lostValue_isReportedUntilItsKeyIsWrittenAndCompacted() throws IOException {
+        cluster.start(1, Map.of());
+        cluster.retry("put k " + "v".repeat(1000));
+        m(1).stop();
+        var blobs = m(1).dataDir.resolve("member/snap/db/blobs/0000000000000001.blob");
+        var content = Files.readAllBytes(blobs);
+        content[500] ^= 1;
+        Files.write(blobs, content);
+        TestCluster.start(List.of(m(1)), Map.of());
+        follow("damaged-records", sees("Without an intact copy on any member: 1"));
+        cluster.retry("put k again");
+        cluster.retry("compaction --physical " + m(1).member().state().store().revision());
+        follow("recent-damage", sees("m1 has had damaged data"), "dmesg");
+    }
+
+    @Test
     void staleBackup_isReportedUntilABackupRuns() throws Exception {
         cluster.start(1, Map.of());
         // A slow sync during the start counts for a minute.
