@@ -263,7 +263,13 @@ public final class Node {
                     ? config.restarted(wal.memberId(), wal.clusterId())
                     : config.accepted(await(startHost.accepted));
             StartupLog.write(config, memberConfig, mode instanceof StartMode.Restart);
-            run(memberConfig, mode instanceof StartMode.Restart);
+            try {
+                run(memberConfig, mode instanceof StartMode.Restart);
+            } catch (RuntimeException e) {
+                // A member that has failed terminates the actor system, and its own failure decides whether it rejoins.
+                if (ready.isCompletedExceptionally()) await(ready);
+                throw e;
+            }
             // The new start reads the marker, and either rejoins the existing cluster or fails with advice for the
             // operator.
             startHost.superseded.thenRun(() -> restart(relaunch));
