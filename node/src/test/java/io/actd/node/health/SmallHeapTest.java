@@ -147,7 +147,10 @@ class SmallHeapTest {
         for (int i = 0; i < 500; i++) put(List.of(i + "k".repeat(100_000)), "");
         member.kill9();
         member = launch("-Xmx64m");
-        await("the advice", () -> Files.readString(dir.resolve("log")).contains("ACTD_JAVA_OPTS="));
+        Polling.await(
+                "the exit", Duration.ofMinutes(2), () -> Optional.of(member).filter(it -> !it.isAlive()));
+        assertTrue(member.log().tail(5).contains("ACTD_JAVA_OPTS="), () -> member.log()
+                .tail(5));
         member.close();
         var advice = Pattern.compile("ACTD_JAVA_OPTS=(-Xmx\\d+m)").matcher(Files.readString(dir.resolve("log")));
         member = launch(advice.results().findFirst().orElseThrow().group(1)).awaitReady();

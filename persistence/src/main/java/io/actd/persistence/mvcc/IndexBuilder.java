@@ -38,6 +38,9 @@ final class IndexBuilder {
     private int leafSize;
     private long leafBytes;
 
+    /** The size of {@link #keys}, which matters if they are long. */
+    private long pendingKeyBytes;
+
     IndexBuilder(long maxRunBytes) {
         this.maxRunBytes = maxRunBytes;
     }
@@ -66,7 +69,7 @@ final class IndexBuilder {
 
     /** Estimates the heap of the part of the index that is built. */
     long heapBytes() {
-        return built == null ? leafBytes : built.heapBytes();
+        return built == null ? leafBytes + pendingKeyBytes : built.heapBytes();
     }
 
     KeyIndex build() {
@@ -120,6 +123,7 @@ final class IndexBuilder {
         if (history == null) return;
         if (leafSize == KeyNode.MAX_FANOUT) finishLeaf();
         keys[leafSize] = key;
+        pendingKeyBytes += key.length;
         histories[leafSize++] = history;
     }
 
@@ -127,5 +131,6 @@ final class IndexBuilder {
         leaves.add(LeafEntries.of(keys, histories, leafSize));
         leafBytes += leaves.getLast().heapBytes();
         leafSize = 0;
+        pendingKeyBytes = 0;
     }
 }
