@@ -77,7 +77,7 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
     private Behavior<Command> poll() {
         if (!member.status().isLeader()) return Behaviors.stopped();
         var self = getContext().getSelf();
-        member.findReplicas(commitIndex, caughtUp -> self.tell(new Progress(caughtUp)));
+        member.findReplicas(commitIndex).thenAccept(caughtUp -> self.tell(new Progress(caughtUp)));
         return this;
     }
 

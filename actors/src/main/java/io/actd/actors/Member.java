@@ -1,60 +1,80 @@
 package io.actd.actors;
 
 import io.actd.actors.api.RaftStatus;
+import io.actd.actors.api.ServiceStatus;
+import io.actd.actors.api.ServiceStatus.Phase;
+import io.actd.actors.api.SpaceShortage;
 import io.actd.actors.applier.StoreFlusher;
+import io.actd.actors.bootstrap.StartDriver;
+import io.actd.actors.bootstrap.StartMode;
+import io.actd.actors.bootstrap.StartProtocol;
+import io.actd.actors.bootstrap.StartProtocol.Stop.Cause;
+import io.actd.actors.bootstrap.StartRejectedException;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberRemovedException;
 import io.actd.actors.member.MemberReplacedException;
 import io.actd.actors.member.MembershipController;
+import io.actd.actors.supervision.ActorFailedException;
+import io.actd.actors.supervision.Supervision;
 import io.actd.persistence.wal.WalExtension;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The guardian of one member: opens its files, starts its actors and supervises them until {@link MemberShutdown} takes
- * over. A member that was removed from its cluster exits by itself.
+ * The root of a member's actors, and the owner of its life cycle. It has one behavior for each {@link Phase}, and publishes the
+ * {@link ServiceStatus}.
  *
- * <p>If a child terminates, the member exits, and the process with it: a member that cannot trust its disk or its Raft
- * state must stop, and a member that has lost an actor must not look healthy. Actors that can rebuild their state are
- * restarted instead ({@link io.actd.actors.supervision.Supervision}).
+ * <pre>
+ *   joining → opening → catching up → serving ⇄ awaiting store
+ *                            └───────────┴────────────┴──────→ stopping
+ * </pre>
+ *
+ * A member with a WAL begins with opening. In any phase it exits if an actor terminates, because it must not look healthy without one. Its
+ * owner gets the cause, and decides whether to create it again.
  */
 public final class Member {
-
     /** Ticks for which a removed member keeps running, so that its peers can still learn what it has committed. */
     private static final int REMOVAL_GRACE_TICKS = 10;
 
-    /** Messages to the guardian. */
-    public sealed interface Command {}
+    /** The messages of a member. */
+    public sealed interface Command extends DeadLetterSuppression {}
 
-    /** Stops the member gracefully. {@code replyTo} is notified once its files are flushed and closed. */
-    public record Stop(ActorRef<Done> replyTo) implements Command {}
+    /** Stops the member gracefully. */
+    public record Stop() implements Command {}
 
     /**
      * The first step of a graceful stop: a leader transfers its leadership, and the member keeps serving. {@code replyTo} is notified
-     * within two election timeouts, whether or not the transfer has succeeded. Send it only to a member that is ready.
-     * The actor from {@link MembershipController#beforeStop} runs first, and adds to that time.
+     * within two election timeouts, whether or not the transfer has succeeded. The actor from {@link MembershipController#beforeStop} runs
+     * first, and adds to that time.
      */
     public record PrepareStop(ActorRef<Done> replyTo) implements Command {}
 
-    private record Opened(MemberFiles files) implements Command {}
+    /** Passes a message from the network to the start protocol. */
+    public record ToStartDriver(StartDriver.Command command) implements Command {}
 
-    private record OpenFailed(Throwable reason) implements Command {}
+    private record FromStartDriver(StartDriver.Report report) implements Command {}
 
-    record RoleChanged(RaftStatus status) implements Command {}
+    private record FilesOpened(MemberFiles files) implements Command {}
+
+    private record OpenFailed(Throwable cause) implements Command {}
 
     /** This member has published its name and client URLs to the cluster. */
     record Published() implements Command {}
@@ -62,189 +82,309 @@ public final class Member {
     /** The initial corruption check has finished. */
     private record StoreChecked(boolean consistent) implements Command {}
 
+    record RoleChanged(RaftStatus status) implements Command {}
+
+    /** The applier has changed the {@link ServiceStatus#storeFault}. */
+    record StoreChanged() implements Command {}
+
+    record SpaceChecked(@Nullable SpaceShortage shortage) implements Command {}
+
+    record AwaitsHandover(boolean waits) implements Command {}
+
+    record Watch(ActorRef<?> actor) implements Command {}
+
+    record Unwatch(ActorRef<?> actor) implements Command {}
+
     /** This member has applied its own removal. */
     record Removed() implements Command {}
 
-    private record GracePeriodOver() implements Command {}
+    private record StopPrepared(ActorRef<Done> replyTo) implements Command {}
 
-    /** The actor from {@link MembershipController#beforeStop} has stopped. */
-    record StopAllowed(PrepareStop prepare) implements Command {}
+    private record Leave() implements Command {}
 
-    /** The handover that was started for a {@link PrepareStop} has ended. */
-    record StopPrepared(ActorRef<Done> replyTo) implements Command {}
+    /** Reports to the owner. */
+    public sealed interface Report {}
 
-    /** A stopping member checks again whether its WAL has all that it has applied. */
-    record CheckWal() implements Command {}
+    /** The member knows its IDs, and begins to open its files. */
+    public record Opening(MemberConfig config) implements Report {}
 
-    /** The handover that was started for a {@link Stop} has ended. */
-    record HandoverEnded() implements Command {}
+    /** The applied state is loaded, and the member takes part in elections. It may not know a leader yet. */
+    public record Opened(MemberConfig config, MemberApi api) implements Report {}
 
-    record FilesClosed(@Nullable Throwable failure) implements Command {}
-
-    private final ActorContext<Command> context;
-    private final TimerScheduler<Command> timers;
-    private final MemberConfig config;
-    private final MemberDependencies dependencies;
-    private final Consumer<MemberApi> onOpened;
-    private final CompletableFuture<MemberApi> ready;
-    private final Executor blocking;
-    private final MemberFacade facade;
-
-    /** Stop requests that arrived while the files were being opened. */
-    private final List<Stop> earlyStops = new ArrayList<>();
-
-    private boolean removed;
+    /** The member has a new status. */
+    public record StatusChanged(ServiceStatus status) implements Report {}
 
     /**
-     * Creates the guardian's behavior.
+     * The last report: all actors have stopped, and the files are closed.
      *
-     * @param onOpened called once, as soon as the member's applied state is loaded and it takes part in elections; it
-     *     may not know a leader yet; must not block
-     * @param ready completes when the member has published its attributes and may serve clients (spec MD-7), or fails
-     *     with the reason why it cannot start, such as {@link MemberRemovedException}
+     * @param cause null if the member or its actor system was told to stop
+     */
+    public record Exited(@Nullable Throwable cause) implements Report {}
+
+    private static final Logger log = LoggerFactory.getLogger(Member.class);
+
+    private final ActorContext<Command> context;
+    private final MemberDependencies dependencies;
+    private final Consumer<Report> owner;
+    private final AtomicReference<ServiceStatus> status = new AtomicReference<>(ServiceStatus.INITIAL);
+    private MemberConfig config;
+    private @Nullable ActorRef<StartDriver.Command> startDriver;
+    private @Nullable CompletableFuture<MemberFiles> files;
+    private @Nullable MemberActors running;
+    private @Nullable Throwable exitCause;
+
+    /**
+     * Creates the behavior.
+     *
+     * @param config has the member's IDs, unless the start protocol has to find them
+     * @param start null for a member that runs no start protocol, and serves as soon as it has caught up
+     * @param owner lives outside this actor system; must not block
      */
     public static Behavior<Command> create(
             MemberConfig config,
             MemberDependencies dependencies,
-            Consumer<MemberApi> onOpened,
-            CompletableFuture<MemberApi> ready) {
-        return Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new Member(context, timers, config, dependencies, onOpened, ready).opening()));
+            StartDriver.@Nullable Settings start,
+            Consumer<Report> owner) {
+        return Behaviors.setup(context -> {
+            var member = new Member(context, config, dependencies, owner);
+            if (start != null) member.spawnStartDriver(start);
+            return start == null || start.mode() instanceof StartMode.Restart ? member.opening() : member.joining();
+        });
     }
 
     private Member(
             ActorContext<Command> context,
-            TimerScheduler<Command> timers,
             MemberConfig config,
             MemberDependencies dependencies,
-            Consumer<MemberApi> onOpened,
-            CompletableFuture<MemberApi> ready) {
+            Consumer<Report> owner) {
         this.context = context;
-        this.timers = timers;
         this.config = config;
         this.dependencies = dependencies;
-        this.onOpened = onOpened;
-        this.ready = ready;
-        var dispatchers = context.getSystem().dispatchers();
-        this.blocking = dispatchers.lookup(StoreFlusher.dispatcher());
-        this.facade = new MemberFacade(config, dependencies, dispatchers);
+        this.owner = owner;
     }
 
-    // ---- starting
+    // ---- phases and transitions
+
+    private Behavior<Command> joining() {
+        return enter(Phase.JOINING, command -> switch (command) {
+            case FromStartDriver(StartDriver.Accepted(var as)) -> {
+                var self = config.self().toBuilder().setID(as.memberId()).build();
+                config = config.withIdentity(self, as.clusterId(), as.start(), as.members());
+                yield opening();
+            }
+            default -> inAnyPhase(command);
+        });
+    }
 
     private Behavior<Command> opening() {
-
-        var opened = CompletableFuture.supplyAsync(
-                () -> MemberFiles.open(config, dependencies, blocking, facade::header), blocking);
-        context.pipeToSelf(opened, (result, failure) -> failure == null ? new Opened(result) : new OpenFailed(failure));
-        return Behaviors.receive(Command.class)
-                .onMessage(Opened.class, message -> start(message.files()))
-                .onMessage(OpenFailed.class, message -> onOpenFailed(message.reason()))
-                .onMessage(Stop.class, this::onEarlyStop)
-                .onSignal(PostStop.class, signal -> {
-                    opened.thenAccept(MemberFiles::close); // releases their locks in a JVM that keeps running
-                    return Behaviors.same();
-                })
-                .build();
+        var facade = openFiles();
+        return enter(Phase.OPENING, command -> switch (command) {
+            case FilesOpened(var opened) -> catchingUp(spawnActors(facade, opened));
+            case OpenFailed(var cause) -> exit(cause);
+            default -> inAnyPhase(command);
+        });
     }
 
-    private Behavior<Command> onOpenFailed(Throwable reason) {
-        ready.completeExceptionally(reason);
-        for (var stop : earlyStops) stop.replyTo().tell(Done.getInstance());
-        return Behaviors.stopped();
+    private Behavior<Command> catchingUp(MemberActors actors) {
+        return enter(Phase.CATCHING_UP, command -> switch (command) {
+            case Published() when config.corruptionChecks().beforeServing() -> checkStore(actors);
+            case Published() -> onCaughtUp(actors);
+            case StoreChecked(boolean consistent) when consistent -> onCaughtUp(actors);
+            case StoreChecked differs -> exit(new IllegalStateException("found data inconsistency with peers"));
+            case FromStartDriver(StartDriver.Serve()) -> serving(actors);
+            default -> whileOpen(actors, command);
+        });
     }
 
-    private Behavior<Command> onEarlyStop(Stop stop) {
-        earlyStops.add(stop);
+    private Behavior<Command> serving(MemberActors actors) {
+        if (status.get().storeFault() != null) context.getSelf().tell(new StoreChanged());
+        return enter(Phase.SERVING, command -> switch (command) {
+            case StoreChanged() when status.get().storeFault() != null -> awaitingStore(actors);
+            default -> whileOpen(actors, command);
+        });
+    }
+
+    private Behavior<Command> awaitingStore(MemberActors actors) {
+        return enter(Phase.AWAITING_STORE, command -> switch (command) {
+            case StoreChanged() when status.get().storeFault() == null -> serving(actors);
+            default -> whileOpen(actors, command);
+        });
+    }
+
+    /** Runs one step of a stop as a child, and then receives {@code next}. */
+    private Behavior<Command> stopping(MemberActors actors, Behavior<?> step, Command next) {
+        var behavior = enter(Phase.STOPPING, command -> switch (command) {
+            case Leave() -> leave(actors);
+            default -> whileOpen(actors, command);
+        });
+        context.watchWith(context.spawnAnonymous(step), next);
+        return behavior;
+    }
+
+    private Behavior<Command> whileOpen(MemberActors actors, Command command) {
+        return switch (command) {
+            case PrepareStop(var replyTo)
+            when status.get().caughtUp() -> stopping(actors, actors.shutdown.prepare(), new StopPrepared(replyTo));
+            case Stop() -> stopping(actors, actors.shutdown.finish(), new Leave());
+            case Removed() when exitCause == null -> onRemoved(actors);
+            case FromStartDriver(StartDriver.Rejected(var stop))
+            when stop.cause() == Cause.REMOVED -> exit(exitCause == null ? removal() : exitCause);
+            case RoleChanged(var raft) -> onRoleChanged(actors, raft);
+            case SpaceChecked(var shortage) -> onSpaceChecked(actors, shortage);
+            default -> inAnyPhase(command);
+        };
+    }
+
+    private Behavior<Command> inAnyPhase(Command command) {
+        switch (command) {
+            case Stop() -> {
+                return exit(null);
+            }
+            case FromStartDriver(StartDriver.Rejected(var stop)) -> {
+                return exit(new StartRejectedException(stop));
+            }
+            case FromStartDriver(StartDriver.NotReady(var reason)) -> publish(now -> now.withNotReadyReason(reason));
+            case AwaitsHandover(boolean waits) -> publish(now -> now.withAwaitsHandover(waits));
+            case ToStartDriver(var message) when startDriver != null -> startDriver.tell(message);
+            case PrepareStop(var replyTo) -> replyTo.tell(Done.getInstance());
+            case StopPrepared(var replyTo) -> replyTo.tell(Done.getInstance());
+            case Watch(var actor) -> context.watch(actor);
+            case Unwatch(var actor) -> context.unwatch(actor);
+            default -> {} // it was meant for another phase
+        }
         return Behaviors.same();
     }
 
-    private Behavior<Command> start(MemberFiles files) {
-        WalExtension.get(context.getSystem()).register(files.wal());
-        facade.open(files.state(), files.disk());
-        var self = context.getSelf();
-        var actors = new MemberActors(context, config, dependencies, files, facade);
-        onOpened.accept(facade);
-        earlyStops.forEach(self::tell);
-        return running(
-                actors, new MemberShutdown(context, facade, actors, files, blocking, ready, config.electionTimeout()));
-    }
+    // ---- actions
 
-    // ---- running
-
-    private Behavior<Command> running(MemberActors actors, MemberShutdown shutdown) {
+    private Behavior<Command> enter(Phase phase, Function<Command, Behavior<Command>> handler) {
+        publish(now -> now.withPhase(phase));
         return Behaviors.receive(Command.class)
-                .onMessage(RoleChanged.class, changed -> onRoleChanged(changed.status(), actors))
-                .onMessageEquals(new Published(), () -> onPublished(actors))
-                .onMessage(StoreChecked.class, checked -> onStoreChecked(checked.consistent(), shutdown))
-                .onMessageEquals(new Removed(), () -> onRemoved(actors, shutdown))
-                .onMessageEquals(new GracePeriodOver(), shutdown::stopActors)
-                .onMessage(
-                        PrepareStop.class,
-                        prepare -> shutdown.onPrepareStop(
-                                prepare, dependencies.extensions().controller()))
-                .onMessage(StopAllowed.class, ended -> shutdown.handOverLeadership(ended.prepare()))
-                .onMessage(StopPrepared.class, shutdown::onStopPrepared)
-                .onMessage(Stop.class, shutdown::onStop)
-                .onSignal(Terminated.class, shutdown::onChildTerminated)
-                .onSignal(PostStop.class, shutdown::onPostStop)
+                .onAnyMessage(handler::apply)
+                .onSignal(Terminated.class, signal -> exit(logFatal(new ActorFailedException(signal))))
+                .onSignal(PostStop.class, signal -> closeFiles())
                 .build();
     }
 
-    private Behavior<Command> onRoleChanged(RaftStatus status, MemberActors actors) {
-        if (status.hasLeader()) {
-            context.getLog()
-                    .atInfo()
-                    .addKeyValue("local-member-id", Long.toHexString(facade.memberId()))
-                    .log("elected leader {} at term {}", Long.toHexString(status.leader()), status.term());
+    private void publish(UnaryOperator<ServiceStatus> change) {
+        owner.accept(new StatusChanged(status.updateAndGet(change)));
+    }
+
+    private void spawnStartDriver(StartDriver.Settings settings) {
+        var environment = dependencies.environment();
+        var reports = context.messageAdapter(StartDriver.Report.class, FromStartDriver::new);
+        var driver = StartDriver.create(settings, config, environment, reports);
+        startDriver = context.spawn(
+                Supervision.stopOnFailure(driver, environment.failpoints()),
+                "start-driver",
+                DispatcherSelector.blocking());
+        context.watch(startDriver);
+    }
+
+    private MemberFacade openFiles() {
+        owner.accept(new Opening(config));
+        var facade = new MemberFacade(config, dependencies, context, status);
+        var blocking = context.getSystem().dispatchers().lookup(StoreFlusher.dispatcher());
+        files = CompletableFuture.supplyAsync(
+                () -> MemberFiles.open(config, dependencies, blocking, facade::header), blocking);
+        context.pipeToSelf(
+                files, (opened, failure) -> failure == null ? new FilesOpened(opened) : new OpenFailed(failure));
+        return facade;
+    }
+
+    private MemberActors spawnActors(MemberFacade facade, MemberFiles opened) {
+        WalExtension.get(context.getSystem()).register(opened.wal());
+        facade.open(opened);
+        var actors = new MemberActors(context, config, dependencies, opened, facade);
+        running = actors;
+        owner.accept(new Opened(config, facade));
+        if (startDriver != null) startDriver.tell(new StartDriver.Opened(facade));
+        return actors;
+    }
+
+    /** Spec OP-101. */
+    private Behavior<Command> checkStore(MemberActors actors) {
+        actors.checkStore(context.messageAdapter(Boolean.class, StoreChecked::new));
+        return Behaviors.same();
+    }
+
+    private Behavior<Command> onCaughtUp(MemberActors actors) {
+        publish(ServiceStatus::asCaughtUp);
+        if (startDriver == null) return serving(actors);
+        startDriver.tell(new StartDriver.Step(new StartProtocol.Tick()));
+        return Behaviors.same();
+    }
+
+    private Behavior<Command> onRoleChanged(MemberActors actors, RaftStatus raft) {
+        if (raft.hasLeader()) {
+            log.atInfo()
+                    .addKeyValue(
+                            "local-member-id", Long.toHexString(config.self().getID()))
+                    .log("elected leader {} at term {}", Long.toHexString(raft.leader()), raft.term());
         }
         actors.onLeaderChanged();
         return Behaviors.same();
     }
 
-    private Behavior<Command> onPublished(MemberActors actors) {
-        var self = context.getSelf();
-        if (config.corruptionChecks().beforeServing())
-            actors.checkStore(consistent -> self.tell(new StoreChecked(consistent)));
-        else ready.complete(facade);
+    private Behavior<Command> onSpaceChecked(MemberActors actors, @Nullable SpaceShortage shortage) {
+        if (!Objects.equals(shortage, status.get().shortage())) publish(now -> now.withShortage(shortage));
+        actors.facade.notifyIfOutOfService();
         return Behaviors.same();
     }
 
-    /** Spec OP-101. */
-    private Behavior<Command> onStoreChecked(boolean consistent, MemberShutdown shutdown) {
-        if (consistent) {
-            ready.complete(facade);
-            return Behaviors.same();
-        }
-        shutdown.recordFailure(new IllegalStateException("found data inconsistency with peers"));
-        return shutdown.stopActors();
+    /** Spec OP-58. A member whose peer URLs another one has taken fails instead, so that its process can rejoin with an empty disk. */
+    private Behavior<Command> onRemoved(MemberActors actors) {
+        boolean replaced = !config.reconfiguration().autoJoin()
+                && actors.facade.state().members().all().stream()
+                        .anyMatch(other -> other.getPeerURLsList().equals(actors.ownPeerUrls()));
+        exitCause = replaced ? logFatal(new MemberReplacedException()) : removal();
+        return stopping(
+                actors, MemberShutdown.delay(config.heartbeat().multipliedBy(REMOVAL_GRACE_TICKS)), new Leave());
     }
 
-    /** Spec OP-58. */
-    private Behavior<Command> onRemoved(MemberActors actors, MemberShutdown shutdown) {
-        if (removed) return Behaviors.same();
-        removed = true;
-        var log = context.getLog();
-        if (config.reconfiguration().autoJoin()) {
-            shutdown.recordRemoval(new MemberRemovedException()); // the process decides whether it joins again
-        } else if (isReplaced(actors.ownPeerUrls())) {
-            // Exits as failed, not as removed: the process can restart and rejoin with an empty disk.
-            var reason = new MemberReplacedException();
-            log.error(MemberShutdown.FATAL_ERROR, reason);
-            shutdown.recordFailure(reason);
-        } else {
-            var reason = new MemberRemovedException();
-            log.atError().addKeyValue("error", reason.getMessage()).log("server error");
-            log.atWarn().addKeyValue("data-dir", config.dataDir()).log("data-dir used by this member must be removed");
-            shutdown.recordRemoval(reason);
-        }
-        timers.startSingleTimer(new GracePeriodOver(), config.heartbeat().multipliedBy(REMOVAL_GRACE_TICKS));
+    private MemberRemovedException removal() {
+        var cause = new MemberRemovedException();
+        if (config.reconfiguration().autoJoin()) return cause; // the owner decides whether it joins again
+        log.atError().addKeyValue("error", cause.getMessage()).log("server error");
+        log.atWarn().addKeyValue("data-dir", config.dataDir()).log("data-dir used by this member must be removed");
+        return cause;
+    }
+
+    private static Throwable logFatal(Throwable cause) {
+        log.error("stopping the member after a fatal error", cause);
+        return cause;
+    }
+
+    /** Ends a graceful stop, which the peers are told about. */
+    private Behavior<Command> leave(MemberActors actors) {
+        actors.announceLeavingWhenStopped();
+        return exit(null);
+    }
+
+    private Behavior<Command> exit(@Nullable Throwable cause) {
+        if (exitCause == null) exitCause = cause;
+        publish(now -> now.withPhase(Phase.STOPPING));
+        if (running != null) running.facade.close();
+        // Pekko would unwatch them in random order, which would make simulations unrepeatable.
+        for (var child : context.getChildren()) context.unwatch(child);
+        return Behaviors.stopped();
+    }
+
+    /** All children have terminated by now, so none of them can write any more. The files may still be opening. */
+    private Behavior<Command> closeFiles() {
+        if (running != null) running.onStopped();
+        var exited = new Exited(exitCause);
+        if (files == null) owner.accept(exited);
+        else files.thenAccept(Member::close).whenComplete((closed, failure) -> owner.accept(exited));
         return Behaviors.same();
     }
 
-    /** Returns whether another member has this one's peer URLs, as after this member's disk was considered lost. */
-    private boolean isReplaced(List<String> peerUrls) {
-        return facade.state().members().all().stream()
-                .anyMatch(other -> other.getPeerURLsList().equals(peerUrls));
+    private static void close(MemberFiles opened) {
+        try {
+            opened.close();
+        } catch (RuntimeException e) {
+            // Usually the same cause as the member's failure. The WAL has everything that could not be flushed.
+            log.error("failed to close the store and the WAL", e);
+        }
     }
 }

@@ -3,6 +3,8 @@ package io.actd.actors;
 import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.RaftStatus;
+import io.actd.actors.api.ServiceStatus.StoreFault;
+import io.actd.actors.applier.Applier;
 import io.actd.actors.applier.ApplierDependencies;
 import io.actd.actors.applier.ReadExecutor;
 import io.actd.actors.applier.StoreFlusher;
@@ -45,6 +47,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Spawns and wires the actors of one member, as children of the guardian.
@@ -62,12 +65,14 @@ final class MemberActors {
     private static final long MAX_INFLIGHT_BYTES = 8 << 20;
     private static final int MAX_MESSAGE_BYTES = 1 << 20;
 
+    final MemberFacade facade;
+    final MemberShutdown shutdown;
     private final ActorContext<Member.Command> context;
     private final ActorRef<Member.Command> guardian;
     private final MemberConfig config;
     private final MemberDependencies dependencies;
     private final MemberFiles files;
-    private final MemberFacade facade;
+
     private final PeerIdentity identity;
     private final PeerTransport peers;
     private final PeerListUpdater peerList;
@@ -78,7 +83,11 @@ final class MemberActors {
     private final ActorRef<SnapshotReceiver.Command> receiver;
     private final ActorRef<AttributePublisher.Command> publisher;
     private final ActorRef<CorruptionChecker.Command> corruptionChecker;
-    private final ActorRef<StoreRepairer.Command> repairer;
+
+    /** Null for a moment after the applier has started. */
+    private volatile @Nullable ActorRef<StoreRepairer.Command> repairer;
+
+    private boolean announcesLeaving;
 
     /** Starts all actors; afterwards the facade is usable. */
     MemberActors(
@@ -93,6 +102,8 @@ final class MemberActors {
         this.dependencies = dependencies;
         this.files = files;
         this.facade = facade;
+        this.shutdown =
+                new MemberShutdown(facade, guardian, dependencies.extensions().controller(), config.electionTimeout());
 
         this.identity =
                 new PeerIdentity(files.disk().incarnation().id(), config.self().getID());
@@ -104,11 +115,8 @@ final class MemberActors {
         this.peers = dependencies.network().open(context, identity, routes);
         this.peerList = new PeerListUpdater(
                 config, files.state(), peers, facade.connections(), () -> guardian.tell(new Member.Removed()));
-        this.watchHub = context.spawn(
-                Supervision.restartOnFailure(
-                        WatchHub.create(facade, watchSettings(), metrics), environment.failpoints()),
-                "watch-hub",
-                MemberApi.CLIENT_DISPATCHER);
+        this.watchHub = spawnRestarting(
+                WatchHub.create(facade, watchSettings(), metrics), "watch-hub", MemberApi.CLIENT_DISPATCHER);
         var lessorSettings =
                 LessorSettings.of(config.electionTimeout(), config.leaseCheckpointInterval(), config.requestTimeout());
         this.lessor =
@@ -143,17 +151,11 @@ final class MemberActors {
         var statuses = new StatusExchange(facade, config, queries);
         facade.attach(new MemberFacade.ActorRefs(
                 raftNode, watchHub, lessor, flusher, forwarder, statuses, queries, peerList));
-        this.corruptionChecker = context.spawn(
-                Supervision.restartOnFailure(corruptionChecker(), environment.failpoints()),
-                "corruption-checker",
-                CorruptionChecker.dispatcher());
-        this.repairer = context.spawn(
-                Supervision.restartOnFailure(
-                        StoreRepairer.create(
-                                new StoreRepairer.Dependencies(facade, peers, environment, config.electionTimeout())),
-                        environment.failpoints()),
-                "store-repairer",
-                StoreRepairer.dispatcher());
+        this.corruptionChecker =
+                spawnRestarting(corruptionChecker(), "corruption-checker", CorruptionChecker.dispatcher());
+        Runnable checkStore = () -> raftNode.tell(new RaftNode.ToApplier(Applier.CheckStore.INSTANCE));
+        var repairs = new StoreRepairer.Dependencies(facade, peers, environment, config.electionTimeout(), checkStore);
+        this.repairer = spawnRestarting(StoreRepairer.create(repairs), "store-repairer", StoreRepairer.dispatcher());
         routes.attach(new PeerMessageRouter.ActorRefs(
                 raftNode,
                 forwarder,
@@ -164,9 +166,10 @@ final class MemberActors {
                 peerList::introduce,
                 startMembershipController()));
         var storage = new SpaceMonitor.Storage(environment.disk(), files.wal(), flusher, snapshots.room());
-        var spaceMonitor = SpaceMonitor.create(facade, config, storage, facade::onSpaceChecked);
+        var spaceMonitor =
+                SpaceMonitor.create(facade, config, storage, found -> guardian.tell(new Member.SpaceChecked(found)));
         context.spawn(
-                Supervision.supervise(spaceMonitor, environment.failpoints(), SpaceMonitor.ON_FAILURE),
+                Supervision.restartSlowly(spaceMonitor, environment.failpoints()),
                 "space-monitor",
                 StoreFlusher.dispatcher());
         this.publisher = spawnRestarting(AttributePublisher.create(facade, config, this::onPublished), "publisher");
@@ -187,8 +190,11 @@ final class MemberActors {
         guardian.tell(new Member.Published());
     }
 
-    private void onInstalled() {
-        repairer.tell(StoreRepairer.Check.INSTANCE);
+    /** Called on the applier's thread. The calls that it completes next must already see the new status. */
+    private void onStoreChanged(@Nullable StoreFault fault) {
+        facade.publishStoreFault(fault);
+        guardian.tell(new Member.StoreChanged());
+        if (repairer != null) repairer.tell(StoreRepairer.Check.INSTANCE);
     }
 
     private WatchSettings watchSettings() {
@@ -199,10 +205,15 @@ final class MemberActors {
     }
 
     private <T> ActorRef<T> spawnRestarting(Behavior<T> behavior, String name) {
+        return spawnRestarting(behavior, name, Props.empty());
+    }
+
+    private <T> ActorRef<T> spawnRestarting(Behavior<T> behavior, String name, Props props) {
         return context.spawn(
                 Supervision.restartOnFailure(
                         behavior, dependencies.environment().failpoints()),
-                name);
+                name,
+                props);
     }
 
     private <T> ActorRef<T> spawnCritical(Behavior<T> behavior, String name, Props props) {
@@ -235,7 +246,7 @@ final class MemberActors {
                 dependencies.environment(),
                 dependencies.metrics(),
                 facade.listener(),
-                this::onInstalled);
+                this::onStoreChanged);
         return new RaftNodeDependencies(
                 config,
                 raftConfig(),
@@ -281,8 +292,14 @@ final class MemberActors {
                 change -> ConfChanges.removedMember(change.bytes()));
     }
 
-    /** Notifies the peers that this member is stopping. Nothing may be sent afterwards. */
-    void announceLeaving() {
+    void announceLeavingWhenStopped() {
+        announcesLeaving = true;
+    }
+
+    /** Called when all actors have stopped, so that no message to a peer can follow the announcement. */
+    void onStopped() {
+        facade.close();
+        if (!announcesLeaving) return;
         var body = PeerProto.Leaving.newBuilder();
         facade.listener().onEvent(new MemberEvent.Leaving(body));
         for (var other : files.state().members().all()) {
@@ -298,8 +315,8 @@ final class MemberActors {
     }
 
     /** Compares the store with those of the other members; see {@link CorruptionChecker.CheckBeforeServing}. */
-    void checkStore(Consumer<Boolean> whenDone) {
-        corruptionChecker.tell(new CorruptionChecker.CheckBeforeServing(whenDone));
+    void checkStore(ActorRef<Boolean> replyTo) {
+        corruptionChecker.tell(new CorruptionChecker.CheckBeforeServing(replyTo));
     }
 
     /** Notifies the actors that need a leader that it has changed, or that there is none. */

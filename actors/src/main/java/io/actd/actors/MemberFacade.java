@@ -1,6 +1,7 @@
 package io.actd.actors;
 
 import com.google.protobuf.Message;
+import io.actd.actors.api.Ask;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.MemberListener;
@@ -9,8 +10,10 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
-import io.actd.actors.api.SpaceShortage;
+import io.actd.actors.api.ServiceStatus;
+import io.actd.actors.api.ServiceStatus.StoreFault;
 import io.actd.actors.api.TransferReason;
+import io.actd.actors.applier.Applier;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.cluster.PeerListUpdater;
@@ -18,7 +21,6 @@ import io.actd.actors.cluster.ReconfigurationChecks;
 import io.actd.actors.cluster.StatusExchange;
 import io.actd.actors.forwarding.LeaderForwarder;
 import io.actd.actors.lease.Lessor;
-import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
@@ -40,19 +42,21 @@ import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.Dispatchers;
+import org.apache.pekko.actor.typed.Scheduler;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +75,9 @@ final class MemberFacade implements MemberApi {
 
     /** Approximate memory usage of a pending membership change or leadership transfer. */
     private static final int CONTROL_REQUEST_BYTES = 1024;
+
+    /** The callers have deadlines of their own, and a compaction of a large store takes long. */
+    private static final Duration ASK_TIMEOUT = Duration.ofDays(1);
 
     /**
      * The actors behind the facade. They depend on the facade themselves, so they are attached after they are spawned.
@@ -98,20 +105,28 @@ final class MemberFacade implements MemberApi {
     private final MemberListener listener;
     private final @Nullable ReconfigurationChecks checks;
     private final int maxLearners;
-    private final CompletableFuture<ExitReason> exited = new CompletableFuture<>();
+    private final ActorRef<Member.Command> member;
+    private final Scheduler scheduler;
+    private final AtomicReference<ServiceStatus> serviceStatus;
+
     private final List<Runnable> outOfServiceListeners = new CopyOnWriteArrayList<>();
     private final AtomicInteger waitingReads = new AtomicInteger();
     private volatile RaftStatus status = RaftStatus.STARTING;
-    private volatile @Nullable DiskIdentity disk;
-    private volatile @Nullable StateMachine state;
+
+    private volatile @Nullable MemberFiles files;
     private volatile @Nullable ActorRefs actors;
     private volatile Reachability reachability = Reachability.NONE;
-    private volatile @Nullable SpaceShortage shortage;
-    private volatile String notReadyReason = "";
-    private volatile boolean closed;
-    private volatile @Nullable Throwable failure;
 
-    MemberFacade(MemberConfig config, MemberDependencies dependencies, Dispatchers dispatchers) {
+    private volatile boolean closed;
+
+    MemberFacade(
+            MemberConfig config,
+            MemberDependencies dependencies,
+            ActorContext<Member.Command> context,
+            AtomicReference<ServiceStatus> serviceStatus) {
+        this.member = context.getSelf();
+        this.scheduler = context.getSystem().scheduler();
+        this.serviceStatus = serviceStatus;
         var environment = dependencies.environment();
         this.memberId = config.self().getID();
         this.clusterId = config.clusterId();
@@ -125,13 +140,13 @@ final class MemberFacade implements MemberApi {
         this.maxLearners = config.reconfiguration().maxLearners();
         this.requestIds = new RequestIdGenerator(memberId, environment.clock().epochMillis());
         this.pending = new PendingResponses(MAX_PENDING_RESPONSES, memory);
-        this.blockingExecutor = dispatchers.lookup(DispatcherSelector.fromConfig("actd.reads-dispatcher"));
+        this.blockingExecutor =
+                context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig("actd.reads-dispatcher"));
     }
 
     /** Publishes the applied state; the actors that read it may start afterwards. */
-    void open(StateMachine applied, DiskIdentity on) {
-        disk = on;
-        state = applied;
+    void open(MemberFiles opened) {
+        files = opened;
     }
 
     /** Publishes the actors; client requests may arrive afterwards. */
@@ -152,35 +167,30 @@ final class MemberFacade implements MemberApi {
         return reachability;
     }
 
+    void publishStoreFault(@Nullable StoreFault fault) {
+        serviceStatus.updateAndGet(now -> now.withStoreFault(fault));
+    }
+
+    /** Any thread may find the store corrupt, and nothing may be served from it while the applier has not heard of that. */
     @Override
-    public void reportStarting(boolean starting) {
-        actors().statuses().reportStarting(starting);
+    public ServiceStatus serviceStatus() {
+        var published = serviceStatus.get();
+        return state().isCorrupt() ? published.withStoreFault(StoreFault.CORRUPT) : published;
     }
 
-    void reportStopping(boolean awaitsHandover) {
-        actors().statuses().reportStopping(awaitsHandover);
-    }
-
-    void onSpaceChecked(@Nullable SpaceShortage found) {
-        shortage = found;
+    void notifyIfOutOfService() {
         var error = serviceError();
         if (error != null && (error != EtcdError.INSTALLING_SNAPSHOT || isReplica()))
             outOfServiceListeners.forEach(Runnable::run);
     }
 
     @Override
-    public @Nullable SpaceShortage shortage() {
-        return shortage;
+    public void watch(ActorRef<?> actor) {
+        member.tell(new Member.Watch(actor));
     }
 
-    @Override
-    public String notReadyReason() {
-        return notReadyReason;
-    }
-
-    @Override
-    public void setNotReadyReason(String reason) {
-        notReadyReason = reason;
+    void unwatch(ActorRef<?> actor) {
+        member.tell(new Member.Unwatch(actor));
     }
 
     @Override
@@ -197,15 +207,6 @@ final class MemberFacade implements MemberApi {
     void close() {
         closed = true;
         pending.rejectAll(EtcdError.STOPPED);
-    }
-
-    void recordFailure(Throwable reason) {
-        failure = reason;
-    }
-
-    /** Completes {@link #whenExited()} once the files are closed. The first reason wins. */
-    void recordExit(ExitReason reason) {
-        exited.complete(reason);
     }
 
     private ActorRefs actors() {
@@ -321,8 +322,9 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public void findReplicas(long index, Consumer<Set<Long>> reply) {
-        actors().raftNode().tell(new RaftNode.FindReplicas(index, reply));
+    public CompletionStage<Set<Long>> findReplicas(long index) {
+        return Ask.ask(
+                actors().raftNode(), replyTo -> new RaftNode.FindReplicas(index, replyTo), ASK_TIMEOUT, scheduler);
     }
 
     /**
@@ -379,7 +381,7 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public StateMachine state() {
-        return Objects.requireNonNull(state, "the member is not open yet");
+        return Objects.requireNonNull(files, "the member is not open yet").state();
     }
 
     @Override
@@ -403,16 +405,6 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public CompletionStage<ExitReason> whenExited() {
-        return exited.minimalCompletionStage();
-    }
-
-    @Override
-    public @Nullable Throwable failure() {
-        return failure;
-    }
-
-    @Override
     public long memberId() {
         return memberId;
     }
@@ -424,7 +416,7 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public DiskIdentity disk() {
-        return Objects.requireNonNull(disk, "the member is not open yet");
+        return Objects.requireNonNull(files, "the member is not open yet").disk();
     }
 
     @Override
@@ -453,14 +445,16 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public void afterCompaction(Runnable whenDone) {
-        actors().flusher().tell(new StoreFlusher.AfterCompaction(whenDone));
+    public CompletionStage<Done> afterCompaction() {
+        return Ask.ask(actors().flusher(), StoreFlusher.AfterCompaction::new, ASK_TIMEOUT, scheduler);
     }
 
     @Override
-    public void afterFlush(Runnable whenDone) {
-        actors().flusher().tell(new StoreFlusher.AfterFlush(state().appliedIndex(), whenDone));
-        actors().raftNode().tell(RaftNode.FlushStore.INSTANCE);
+    public CompletionStage<Done> afterFlush() {
+        long index = state().appliedIndex();
+        actors().raftNode().tell(new RaftNode.ToApplier(Applier.FlushDue.INSTANCE));
+        return Ask.ask(
+                actors().flusher(), replyTo -> new StoreFlusher.AfterFlush(index, replyTo), ASK_TIMEOUT, scheduler);
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.corruption.StoreRepairer;
 import io.actd.actors.forwarding.LeaderForwarder;
-import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerListener;
 import io.actd.actors.peer.PeerMessage;
@@ -41,12 +40,12 @@ final class PeerMessageRouter implements PeerListener {
             Consumer<PeerAddress> introductions,
             Consumer<Reachability> reachability) {}
 
-    private final MemberApi member;
+    private final MemberFacade member;
     private final PeerConnections connections;
 
     private volatile @Nullable ActorRefs actors;
 
-    PeerMessageRouter(MemberApi member) {
+    PeerMessageRouter(MemberFacade member) {
         this.member = member;
         this.connections = member.connections();
     }
@@ -100,7 +99,7 @@ final class PeerMessageRouter implements PeerListener {
      * for it. It still votes, but cannot win an election.
      */
     private boolean accepts(Message message) {
-        var shortage = member.shortage();
+        var shortage = member.serviceStatus().shortage();
         return shortage == null || !shortage.stopsReplication() || message instanceof Message.RequestVote;
     }
 
@@ -126,5 +125,15 @@ final class PeerMessageRouter implements PeerListener {
     @Override
     public boolean wasRemoved(long peer) {
         return member.state().members().wasRemoved(peer);
+    }
+
+    @Override
+    public void onActorStarted(ActorRef<?> actor) {
+        member.watch(actor);
+    }
+
+    @Override
+    public void onActorStopping(ActorRef<?> actor) {
+        member.unwatch(actor);
     }
 }

@@ -1,6 +1,7 @@
 package io.actd.actors;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,15 +9,16 @@ import com.google.protobuf.ByteString;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.maintenance.NoSpaceAlarm;
-import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfigBuilder;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberExtensions;
+import io.actd.actors.member.MemberReports;
 import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
+import io.actd.actors.supervision.ActorFailedException;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.environment.Clock;
@@ -53,9 +55,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,7 +79,7 @@ class MemberTest {
         }
     }
 
-    private record Running(ActorSystem<io.actd.actors.Member.Command> system, MemberApi api) {}
+    private record Running(ActorSystem<io.actd.actors.Member.Command> system, MemberApi api, MemberReports reports) {}
 
     private Running start(StorageSettings storage) throws Exception {
         var self = Member.newBuilder()
@@ -95,7 +95,7 @@ class MemberTest {
                 .flushInterval(flushInterval)
                 .build();
         var environment = new Environment(Clock.system(), disk, new Random(7), failpoints);
-        var ready = new CompletableFuture<MemberApi>();
+        var reports = new MemberReports();
         var system = ActorSystem.create(
                 io.actd.actors.Member.create(
                         config,
@@ -105,25 +105,16 @@ class MemberTest {
                                 (guardian, identity, listener) -> new NoPeers(),
                                 MemberMetrics.NONE,
                                 MemberExtensions.NONE),
-                        opened -> {},
-                        ready),
+                        null,
+                        reports),
                 "actd");
         systems.add(system);
-        return new Running(system, ready.get(30, TimeUnit.SECONDS));
+        return new Running(system, reports.ready.get(30, TimeUnit.SECONDS), reports);
     }
 
     private static void stop(Running running) throws Exception {
-        askToStop(running).get(60, TimeUnit.SECONDS);
+        running.system().tell(new io.actd.actors.Member.Stop());
         running.system().getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
-    }
-
-    private static CompletableFuture<Done> askToStop(Running running) {
-        return AskPattern.<io.actd.actors.Member.Command, Done>ask(
-                        running.system(),
-                        io.actd.actors.Member.Stop::new,
-                        Duration.ofSeconds(20),
-                        running.system().scheduler())
-                .toCompletableFuture();
     }
 
     private static CompletableFuture<Outcome> propose(MemberApi api, InternalRaftRequest.Builder request) {
@@ -212,37 +203,20 @@ class MemberTest {
     }
 
     @Test
-    void concurrentStopRequests_allGetAResponse() throws Exception {
-        var running = start(StorageSettings.DEFAULT);
-        // Blocks the flusher's thread, so that the member cannot stop between the two requests.
-        var held = new CompletableFuture<Void>();
-        var asked = new CompletableFuture<Void>();
-        running.api().afterFlush(() -> {
-            held.complete(null);
-            asked.join();
-        });
-        held.get(60, TimeUnit.SECONDS);
-        var first = askToStop(running);
-        var second = askToStop(running);
-        asked.complete(null);
-        first.get(60, TimeUnit.SECONDS);
-        second.get(60, TimeUnit.SECONDS);
-    }
-
-    @Test
     void snapshotsAndCompactions_doNotWaitForTheFlushInterval() throws Exception {
         flushInterval = Duration.ofDays(1);
         var api = start(StorageSettings.DEFAULT).api();
         put(api, "k", "1").get(60, TimeUnit.SECONDS);
         var flushed = new CompletableFuture<Void>();
-        api.afterFlush(() -> flushed.complete(null));
+        api.afterFlush().thenRun(() -> flushed.complete(null));
         flushed.get(60, TimeUnit.SECONDS);
 
         put(api, "k", "2").get(60, TimeUnit.SECONDS);
         var compaction = InternalRaftRequest.newBuilder()
                 .setCompaction(CompactionRequest.newBuilder().setRevision(3));
         var compacted = new CompletableFuture<Void>();
-        api.propose(api.internalCommand(compaction), outcome -> api.afterCompaction(() -> compacted.complete(null)));
+        api.propose(api.internalCommand(compaction), outcome -> api.afterCompaction()
+                .thenRun(() -> compacted.complete(null)));
         compacted.get(60, TimeUnit.SECONDS);
         assertEquals(1, api.state().store().recordCount());
     }
@@ -320,9 +294,8 @@ class MemberTest {
         ok(put(running.api(), "foo", "bar"));
         small.limitTo(0);
         ok(put(running.api(), "foo", "still in the log"));
-        assertEquals(
-                ExitReason.FAILED,
-                running.api().whenExited().toCompletableFuture().get(60, TimeUnit.SECONDS));
+        var cause = running.reports().exited.get(60, TimeUnit.SECONDS).cause();
+        assertFalse(assertInstanceOf(ActorFailedException.class, cause).allowsReopening());
         running.system().getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
 
         opened.getLast().close(); // as if its process had exited

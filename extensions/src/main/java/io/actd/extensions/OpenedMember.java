@@ -3,7 +3,6 @@ package io.actd.extensions;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.requests.RequestProcessor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -11,7 +10,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * A member that has opened its store.
  *
  * @param restarted whether the data directory existed before this start
- * @param caughtUp tells whether the member has joined its cluster and applied what was committed before its start
  * @param nodeStatus may block
  */
 public record OpenedMember(
@@ -20,5 +18,5 @@ public record OpenedMember(
         MemberApi api,
         RequestProcessor processor,
         boolean restarted,
-        BooleanSupplier caughtUp,
+
         Supplier<NodeStatus> nodeStatus) {}

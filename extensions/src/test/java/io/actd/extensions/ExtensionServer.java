@@ -45,7 +45,6 @@ public final class ExtensionServer {
                 server.member(),
                 server.processor(),
                 false,
-                () -> true,
                 () -> new NodeStatus(0, 0, List.of()));
         setup.opened(member);
         setup.serving(member);

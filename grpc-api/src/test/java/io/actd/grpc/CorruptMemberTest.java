@@ -4,6 +4,7 @@ import static io.actd.grpc.TestServer.errorOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
@@ -55,7 +56,7 @@ class CorruptMemberTest {
     /** A failed liveness probe would restart the member each time that it loads a large snapshot. */
     @Test
     void keyIndexFreedForASnapshot_memberIsAliveButNotReady(@TempDir Path dir) throws Exception {
-        try (var server = TestServer.start(dir)) {
+        try (var server = TestServer.start(dir, Clock.system(), FaultInjectingMember::new)) {
             var calls = new TestCalls(server);
             calls.put("k", "v");
             server.member().state().store().releaseIndex();

@@ -6,9 +6,10 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.api.ServiceStatus;
+import io.actd.actors.api.ServiceStatus.StoreFault;
 import io.actd.actors.api.SpaceShortage;
 import io.actd.actors.api.TransferReason;
-import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.watch.WatchHub;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -153,18 +155,8 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public CompletionStage<ExitReason> whenExited() {
-        return member.whenExited();
-    }
-
-    @Override
     public StateMachine state() {
         return member.state();
-    }
-
-    @Override
-    public @Nullable Throwable failure() {
-        return null;
     }
 
     @Override
@@ -215,13 +207,13 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public void afterFlush(Runnable whenDone) {
-        member.afterFlush(whenDone);
+    public CompletionStage<Done> afterFlush() {
+        return member.afterFlush();
     }
 
     @Override
-    public void afterCompaction(Runnable whenDone) {
-        member.afterCompaction(whenDone);
+    public CompletionStage<Done> afterCompaction() {
+        return member.afterCompaction();
     }
 
     /** Behaves like a replica that has run out of space. */
@@ -231,8 +223,9 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public @Nullable SpaceShortage shortage() {
-        return shortage;
+    public ServiceStatus serviceStatus() {
+        var status = member.serviceStatus().withShortage(shortage);
+        return member.state().awaitsInstall() ? status.withStoreFault(StoreFault.AWAITS_INSTALL) : status;
     }
 
     @Override

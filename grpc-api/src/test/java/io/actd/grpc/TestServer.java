@@ -13,6 +13,7 @@ import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberExtensions;
+import io.actd.actors.member.MemberReports;
 import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerMessage;
@@ -50,7 +51,6 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -61,7 +61,6 @@ import java.util.jar.JarFile;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /** A real single-member cluster behind a real port, with a grpc-java client. */
 public final class TestServer implements AutoCloseable {
@@ -231,7 +230,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     private static TestServer start(Path dir, ApiConfig config, Options options) throws Exception {
-        var ready = new CompletableFuture<MemberApi>();
+        var reports = new MemberReports();
 
         var system = ActorSystem.create(
                 Member.create(
@@ -242,13 +241,13 @@ public final class TestServer implements AutoCloseable {
                                 (guardian, identity, listener) -> new NoPeers(),
                                 MemberMetrics.NONE,
                                 options.extensions),
-                        opened -> {},
-                        ready),
+                        null,
+                        reports),
                 "actd",
                 BootstrapSetup.create(ConfigFactory.parseString(options.settings + "\n" + PEKKO)
                                 .withFallback(ConfigFactory.load(WITHOUT_MANIFESTS)))
                         .withClassloader(WITHOUT_MANIFESTS));
-        var member = options.view.apply(ready.get(60, TimeUnit.SECONDS));
+        var member = options.view.apply(reports.ready.get(60, TimeUnit.SECONDS));
         var serving = new AtomicBoolean(true);
         var processor = ApiServer.processor(system, member, config, options.metrics);
         var api = new ApiServer(system, processor, config, options.metrics, serving::get);
@@ -408,9 +407,7 @@ public final class TestServer implements AutoCloseable {
     public void close() throws Exception {
         channel.shutdownNow();
         stopServing(Duration.ofSeconds(1)).toCompletableFuture().get(60, TimeUnit.SECONDS);
-        AskPattern.<Member.Command, Done>ask(system, Member.Stop::new, Duration.ofSeconds(60), system.scheduler())
-                .toCompletableFuture()
-                .get(60, TimeUnit.SECONDS);
+        system.tell(new Member.Stop());
         system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 

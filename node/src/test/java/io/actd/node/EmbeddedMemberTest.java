@@ -117,13 +117,17 @@ class EmbeddedMemberTest {
     }
 
     @Test
-    void runningMember_hasOneNonDaemonThread() throws Exception {
+    void runningMember_onlyItsSupervisorKeepsTheJvmRunning() throws Exception {
         var before = threads();
         var peer = "http://127.0.0.1:" + Ports.free();
         try (var member = Actd.start(flags("m1", peer, "m1=" + peer))) {
             var nonDaemon = threads().stream().filter(thread -> !before.contains(thread) && !thread.isDaemon());
             assertEquals(
-                    List.of("actd-lifetime"), nonDaemon.map(Thread::getName).toList());
+                    List.of("actd-supervisor"),
+                    nonDaemon
+                            .map(thread -> thread.getName().replaceAll("-(pekko|scheduler).*", ""))
+                            .distinct()
+                            .toList());
         }
     }
 

@@ -1,7 +1,7 @@
 package io.actd.requests;
 
 import io.actd.actors.api.ReadApi;
-import io.actd.actors.api.SpaceShortage;
+import io.actd.actors.api.ServiceStatus;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
 import java.util.List;
@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param storeId the identity hash of the store, which a snapshot replaces
  * @param leaderTerm the term in which this member leads; 0 if it does not
- * @param shortage null unless it is out of service for lack of space
- * @param notReadyReason see {@link ReadApi#notReadyReason}
  * @param clusterVersion such as {@code 3.7.0}; null until it is decided, as is {@code storageVersion}
  */
 public record MemberInfo(
@@ -23,10 +21,7 @@ public record MemberInfo(
         long leaderTerm,
         boolean hasLeader,
         boolean isManualLearner,
-        @Nullable SpaceShortage shortage,
-        String notReadyReason,
-        boolean isCorrupt,
-        boolean awaitsInstall,
+        ServiceStatus service,
         boolean authEnabled,
         List<AlarmMember> alarms,
         @Nullable String clusterVersion,
@@ -41,10 +36,7 @@ public record MemberInfo(
                 status.isLeader() ? status.term() : 0,
                 status.hasLeader(),
                 member.isManualLearner(),
-                member.shortage(),
-                member.notReadyReason(),
-                state.isCorrupt(),
-                state.awaitsInstall(),
+                member.serviceStatus(),
                 state.auth().enabled(),
                 state.alarms().active(AlarmType.NONE),
                 state.members().clusterVersion(),

@@ -56,9 +56,6 @@ final class AppliedState implements State {
     final AuthTable auth;
     final RevisionSamples revisionSamples = new RevisionSamples();
 
-    /** [volatile] see {@link StateMachine#awaitsRepair} */
-    volatile boolean awaitsRepair;
-
     /** See {@link StateMachine#appliedRevision}. */
     volatile long appliedRevision;
 

@@ -245,7 +245,8 @@ public final class StateMachine implements AutoCloseable {
      * Applies the next entry, whose index must be {@code appliedIndex() + 1}. Client errors are returned as values. Any
      * exception but the following is fatal for this member.
      *
-     * @throws CorruptStoreException if the entry needs damaged data. The state then {@link #awaitsRepair} or {@link #isCorrupt}
+     * @throws CorruptStoreException if the entry needs damaged data. After a {@link DamagedRecordException} nothing has changed, and the
+     *     entry must be applied again after the repair. Otherwise the state {@link #isCorrupt}
      */
     public ApplyResult apply(Entry entry) {
         var consistentIndex = current.consistentIndex;
@@ -259,12 +260,11 @@ public final class StateMachine implements AutoCloseable {
                 case CONF_CHANGE -> applyConfChange(entry.payload());
             };
         } catch (CorruptStoreException e) {
-            if (e instanceof DamagedRecordException) current.awaitsRepair = true;
-            else store().damage().markCorrupt(String.valueOf(e.getMessage()));
+            if (!(e instanceof DamagedRecordException)) store().damage().markCorrupt(String.valueOf(e.getMessage()));
             applyingSinceNanos.setRelease(0);
             throw e;
         }
-        if (current.awaitsRepair) current.awaitsRepair = false;
+
         current.revisionSamples.add(entry.index(), store().revision());
         consistentIndex.advanceTo(entry.index(), entry.term());
         current.appliedRevision = store().revision();
@@ -469,11 +469,6 @@ public final class StateMachine implements AutoCloseable {
      */
     public boolean isCorrupt() {
         return store().damage().corruption() != null;
-    }
-
-    /** Returns whether the next entry needs a damaged record. It has changed nothing, and must be applied again after the repair. */
-    public boolean awaitsRepair() {
-        return current.awaitsRepair;
     }
 
     /** Returns the revision of the store after some recent entries, by their index. All members must agree on them. */

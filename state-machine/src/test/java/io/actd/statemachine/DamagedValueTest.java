@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.BlobBackend;
@@ -72,12 +71,12 @@ final class DamagedValueTest {
         disk.flipBit(file, 100, 0);
 
         assertThrows(DamagedRecordException.class, () -> apply(state, put("a"), put("b").setIgnoreValue(true)));
-        assertTrue(state.awaitsRepair());
+
         assertNull(state.store().historyOf(ByteString.copyFromUtf8("a")));
 
         disk.flipBit(file, 100, 0);
         apply(state, put("a"), put("b").setIgnoreValue(true));
-        assertFalse(state.awaitsRepair() || state.isCorrupt());
+        assertFalse(state.isCorrupt());
         assertEquals(3, state.store().revision());
         state.close();
     }

@@ -4,7 +4,9 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.statemachine.StateMachine;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /** Gives access to the member's IDs, its Raft status and its applied state. Thread-safe. */
@@ -31,21 +33,12 @@ public interface ReadApi {
         return isLearner() && !state().members().rules().hasReplicas();
     }
 
-    /** Null unless this member is out of service for lack of space. */
-    default @Nullable SpaceShortage shortage() {
-        return null;
-    }
-
-    /** Returns why it is not safe yet to restart the next member of a rollout, although this one serves; empty if it is safe. */
-    default String notReadyReason() {
-        return "";
-    }
+    /** Returns whether this member serves, and why not. */
+    ServiceStatus serviceStatus();
 
     /** Returns the error for clients while this member is out of service; otherwise null. */
     default @Nullable EtcdError serviceError() {
-        if (state().isCorrupt() || state().awaitsRepair()) return EtcdError.STORE_CORRUPT;
-        if (state().awaitsInstall()) return EtcdError.INSTALLING_SNAPSHOT;
-        return shortage() == null ? null : EtcdError.MEMBER_NO_SPACE;
+        return serviceStatus().error();
     }
 
     /** Runs {@code listener}, which must not block, periodically while this member has a {@link #serviceError}, unless it is a voter that loads a snapshot. */
@@ -57,11 +50,11 @@ public interface ReadApi {
     /** This member's memory budgets. Reserve from them before buffering data for a client. */
     MemoryBudgets memory();
 
-    /** Runs {@code callback} once the records below the compacted revision are durably removed (spec C-3). */
-    void afterCompaction(Runnable callback);
+    /** Completes on an actor's thread once the records below the compacted revision are durably removed (spec C-3). */
+    CompletionStage<Done> afterCompaction();
 
-    /** Runs {@code callback}, which must be quick, once everything applied so far is flushed to the backend, or the store is corrupt. */
-    void afterFlush(Runnable callback);
+    /** Completes on an actor's thread once everything applied so far is flushed to the backend, or the store is corrupt. */
+    CompletionStage<Done> afterFlush();
 
     long memberId();
 

@@ -3,6 +3,7 @@ package io.actd.actors.applier;
 import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.ReadTask;
+import io.actd.actors.api.ServiceStatus.StoreFault;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.backend.CorruptStoreException;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * accumulate in the store's write buffer, which the {@link StoreFlusher} writes to disk after the flush interval,
  * or sooner if it exceeds {@link #FLUSH_BYTES} or something waits for it. Applying pauses while a slow disk keeps {@link LogMemory#UNFLUSHED} exhausted.
  * Entries may arrive before they are in the local WAL. A flush then waits here until they are (ADR 24).
- * An entry that needs damaged data waits for a repair or a snapshot (ADR 25). Any other failure stops the member.
+ * An entry that needs damaged data waits for a repair or a snapshot (ADR 25). Any other failure fails the {@code RaftNode}.
  */
 public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
@@ -83,7 +84,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         INSTANCE
     }
 
-    private enum FlusherTerminated implements Command {
+    /** Another thread may have marked the store as corrupt, or may have undone that. */
+    public enum CheckStore implements Command {
         INSTANCE
     }
 
@@ -112,6 +114,12 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
     /** The response to {@link ReleaseIndex}. */
     public record IndexReleased() implements Report {}
+
+    /** The store has stopped at {@code index}, and needs a snapshot. */
+    public record StoreLost(long index) implements Report {}
+
+    /** The store that was lost can be used again, or was replaced. */
+    public record StoreRecovered() implements Report {}
 
     /** The store durably holds all entries up to {@code snapshot}. */
     public record StoreDurable(SnapshotMetadata snapshot) implements Report {}
@@ -158,6 +166,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     /** Whether the next flush should begin as soon as it can. */
     private boolean flushDue;
 
+    private @Nullable StoreFault fault;
+
     private Applier(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
@@ -177,7 +187,6 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         this.term = state.appliedTerm();
         this.flusher = dependencies.flusher();
         this.flushed = context.messageAdapter(StoreFlusher.Flushed.class, done -> new StoreFlushed(done.snapshot()));
-        context.watchWith(flusher, FlusherTerminated.INSTANCE);
     }
 
     /** Creates the applier, which continues from the state machine's applied index and reports to {@code owner}. */
@@ -197,6 +206,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             case Apply apply -> onApply(apply);
             case Install install -> onInstall(install.snapshot());
             case Retry retry -> applyCommitted();
+            case CheckStore check -> onCheckStore();
             case ReadAt read -> onReadAt(read);
             case StoreFlushed flushed -> onStoreFlushed(flushed);
             case FlushDue due -> onFlushDue();
@@ -204,7 +214,6 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             case ReleaseIndex release -> {
                 return onReleaseIndex();
             }
-            case FlusherTerminated terminated -> throw new IllegalStateException("store flusher terminated");
         }
         return this;
     }
@@ -218,7 +227,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
                 }
                 case ReadAt read -> waitingReads.add(read);
                 case StoreFlushed done -> flush = new Idle();
-                case FlusherTerminated terminated -> onMessage(terminated);
+
                 case Command superseded -> {} // the snapshot has all entries, and is durable
             }
             return Behaviors.same();
@@ -226,9 +235,24 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     }
 
     private Behavior<Command> onReleaseIndex() {
+        setFault(StoreFault.AWAITS_INSTALL);
         state.store().releaseIndex();
         owner.tell(new IndexReleased());
         return awaitingInstall();
+    }
+
+    private void onCheckStore() {
+        if (state.isCorrupt()) setFault(StoreFault.CORRUPT);
+        else if (fault == StoreFault.CORRUPT) setFault(null);
+        applyCommitted();
+    }
+
+    private void setFault(@Nullable StoreFault found) {
+        if (found == fault) return;
+        fault = found;
+        dependencies.onStoreChanged().accept(found);
+        boolean lost = found == StoreFault.CORRUPT || found == StoreFault.AWAITS_INSTALL;
+        owner.tell(lost ? new StoreLost(state.appliedIndex()) : new StoreRecovered());
     }
 
     private void onApply(Apply apply) {
@@ -283,9 +307,11 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             try {
                 applied = apply(entry);
             } catch (CorruptStoreException e) {
+                setFault(state.isCorrupt() ? StoreFault.CORRUPT : StoreFault.AWAITS_REPAIR);
                 timers.startSingleTimer(Retry.INSTANCE, RETRY_DELAY);
                 break;
             }
+            setFault(null);
             committed.remove();
             endBytes -= entry.payload().bytes().length;
             long applyNanos = clock.nanoTime() - startNanos;
@@ -350,7 +376,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         if (flush instanceof Held) flush = new Idle();
         // The flusher first finishes any flush in progress, which still writes to the replaced store.
         flusher.tell(new StoreFlusher.Replaced(replaced, snapshot.name()));
-        dependencies.onInstalled().run();
+        if (fault == null) dependencies.onStoreChanged().accept(null);
+        else setFault(null);
         dependencies.watchHub().tell(new WatchHub.Restored(state.store().revision()));
         owner.tell(new AppliedTo(state.appliedIndex(), membership));
         respondFromSnapshot();

@@ -2,12 +2,15 @@ package io.actd.actors.applier;
 
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.ServiceStatus.StoreFault;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.environment.Environment;
 import io.actd.statemachine.StateMachine;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The collaborators of the {@link Applier}.
@@ -16,7 +19,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param pending the local requests that wait for their entries
  * @param readExecutor runs reads whose index is applied
  * @param flushInterval see {@code MemberConfig}
- * @param onInstalled runs after a snapshot has replaced the store
+ * @param onStoreChanged receives the store's fault whenever that changes or a snapshot is installed, before any waiting call continues
  */
 public record ApplierDependencies(
         StateMachine state,
@@ -29,4 +32,4 @@ public record ApplierDependencies(
         Environment environment,
         MemberMetrics metrics,
         MemberListener listener,
-        Runnable onInstalled) {}
+        Consumer<@Nullable StoreFault> onStoreChanged) {}

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -50,11 +51,11 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     /** The entry at {@code index} was a compaction. Its records are removed once that entry is flushed. */
     public record CompactionAccepted(long index) implements Command {}
 
-    /** Runs the callback once no compaction is pending (spec C-3). */
-    public record AfterCompaction(Runnable callback) implements Command {}
+    /** Replies once no compaction is pending (spec C-3). */
+    public record AfterCompaction(ActorRef<Done> replyTo) implements Command {}
 
-    /** Runs the callback once a flush has written all entries up to {@code index}, or has failed because the store is corrupt. */
-    public record AfterFlush(long index, Runnable callback) implements Command {}
+    /** Replies once a flush has written all entries up to {@code index}, or has failed because the store is corrupt. */
+    public record AfterFlush(long index, ActorRef<Done> replyTo) implements Command {}
 
     /** The applier has switched to the store in directory {@code name}: closes and deletes the previous one. */
     public record Replaced(StateMachine.LoadedStore previous, String name) implements Command {}
@@ -92,7 +93,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private final Clock clock;
     private final MemberMetrics metrics;
     private final TimerScheduler<Command> timers;
-    private final List<Runnable> waitingForCompaction = new ArrayList<>();
+    private final List<ActorRef<Done>> waitingForCompaction = new ArrayList<>();
     private final List<AfterFlush> waitingForFlush = new ArrayList<>();
     private String currentName;
     /** The entry of the last compaction, until it is flushed; 0 afterwards. */
@@ -234,14 +235,14 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private void releaseUpTo(long flushed) {
         waitingForFlush.removeIf(after -> {
             if (after.index() > flushed) return false;
-            after.callback().run();
+            after.replyTo().tell(Done.getInstance());
             return true;
         });
     }
 
     private void onAfterCompaction(AfterCompaction after) {
-        if (run == null && unflushedCompactionIndex == 0) after.callback().run();
-        else waitingForCompaction.add(after.callback());
+        if (run == null && unflushedCompactionIndex == 0) after.replyTo().tell(Done.getInstance());
+        else waitingForCompaction.add(after.replyTo());
     }
 
     /** Closes the old store in a separate task, because this actor must not wait for slow readers. */
@@ -269,7 +270,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         }
     }
 
-    /** Resumes the oldest flushed, unfinished compaction. If there is none, runs the waiting callbacks. */
+    /** Resumes the oldest flushed, unfinished compaction. If there is none, replies to those who wait. */
     private void beginCompaction() {
         run = state.store().compactionRun();
         if (run != null) {
@@ -277,7 +278,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
             progress = null;
             onRemoveBatch();
         } else if (unflushedCompactionIndex == 0) {
-            waitingForCompaction.forEach(Runnable::run);
+            waitingForCompaction.forEach(replyTo -> replyTo.tell(Done.getInstance()));
             waitingForCompaction.clear();
         }
     }

@@ -23,27 +23,67 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Feeds events to the {@link StartProtocol} of one process, executes its effects, and answers the requests of other processes. The
- * public methods are thread-safe and do not block, because they pass their work to {@link Host#schedule}.
+ * Feeds events to the {@link StartProtocol} of one process, executes its effects, and answers the requests of other processes.
+ *
+ * <p>It is a child of the member, and runs on a blocking dispatcher because it writes files. On failure: the member exits.
  */
-public final class StartDriver {
+public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Command> {
+    /** The messages of the driver. */
+    public sealed interface Command extends DeadLetterSuppression {}
+
+    /** The member has opened its files and takes part in elections. */
+    public record Opened(MemberApi member) implements Command {}
+
+    /** Passes an event to the protocol. */
+    public record Step(Event event) implements Command {}
+
+    /** The request of another process. */
+    public record Request(ClusterInfoRequest request, ActorRef<ClusterInfoResponse> replyTo) implements Command {}
+
+    private record Discovered(List<String> addresses) implements Command {}
+
+    private enum Timer implements Command {
+        TICK,
+        POLL_PEERS
+    }
+
+    /** Reports to the member. */
+    public sealed interface Report {}
+
+    /** A process without a usable WAL has become this member. */
+    public record Accepted(StartMember as) implements Report {}
+
+    /** {@link StartProtocol#notReadyReason} has changed. */
+    public record NotReady(String reason) implements Report {}
+
+    /** The member may serve clients. */
+    public record Serve() implements Report {}
+
+    /** The member must exit. */
+    public record Rejected(Stop stop) implements Report {}
+
+    /** What the protocol of one start needs. */
+    public record Settings(StartFlags flags, StartMode mode, Host host) {}
+
     /** The surroundings of the protocol: a real process, or a simulated one. */
     public interface Host {
-        /** Runs the task after the delay. Tasks run one at a time and may do blocking I/O. If one throws, the process must stop. */
-        void schedule(Duration delay, Runnable task);
 
         /** Resolves the addresses in the flags. The stage must not fail. */
         CompletionStage<List<String>> discover();
@@ -54,19 +94,8 @@ public final class StartDriver {
         /** Moves the files of the former member out of the way. */
         void setFilesAside();
 
-        /** Starts the member of a process that had no usable WAL. */
-        void startMember(StartMember member);
-
-        /** Warms up the process until {@link #serve} is called. The stage completes with the reason if that fails. */
+        /** Warms up the process until the member serves or stops. The stage completes with the reason if that fails. */
         CompletionStage<String> warmUp();
-
-        void serve();
-
-        /** Restarts the member, whose data directory now has the {@link MarkerFile#SUPERSEDED}. */
-        void onSuperseded();
-
-        /** Ends the start, or stops the member. */
-        void stop(Stop stop);
     }
 
     private static final Logger log = LoggerFactory.getLogger(StartDriver.class);
@@ -81,117 +110,97 @@ public final class StartDriver {
 
     private final MembershipMode.JoinHandler joinHandler;
 
-    // Confined to the tasks of the host.
-    private @Nullable StartProtocol protocol;
+    private final ActorRef<Command> self;
+    private final ActorRef<Report> owner;
+    private final StartMode mode;
+    private final StartProtocol protocol;
     private @Nullable DiskIdentity disk;
-    private boolean rejoins;
     private List<String> formerPeerUrls = List.of();
     private @Nullable MemberApi member;
-    private boolean caughtUp;
     private boolean discovering;
     private long discoveredNanos;
+    private String notReadyReason = "";
 
-    private volatile String notReadyReason = StartState.STARTING;
+    /** Creates the behavior. It uses only the directories of {@code config}. */
+    public static Behavior<Command> create(
+            Settings settings, MemberConfig config, Environment environment, ActorRef<Report> owner) {
+        return Behaviors.setup(context -> new StartDriver(context, settings, config, environment, owner));
+    }
 
-    /** @param config of which only the directories are used */
-    public StartDriver(StartFlags flags, MemberConfig config, Environment environment, Host host) {
-        this.flags = flags;
+    private StartDriver(
+            ActorContext<Command> context,
+            Settings settings,
+            MemberConfig config,
+            Environment environment,
+            ActorRef<Report> owner) {
+        super(context);
+        this.self = context.getSelf();
+        this.owner = owner;
+        this.flags = settings.flags();
+        this.mode = settings.mode();
+        this.host = settings.host();
         this.config = config;
         this.environment = environment;
-        this.host = host;
         this.processId = environment.random().nextLong() | 1;
         this.startNanos = environment.clock().nanoTime();
         this.discoveredNanos = startNanos - DISCOVERY_INTERVAL.toNanos();
         this.joinHandler = flags.mode().joinHandler(environment.clock(), flags.electionTimeout());
+        this.protocol = switch (mode) {
+            case StartMode.First() -> first();
+            case StartMode.Rejoin(var urls) -> rejoin(urls);
+            case StartMode.Restart(var wal) -> restart(wal);
+        };
+        onTimer();
     }
 
-    /** Begins the protocol of a process whose disk has no WAL. */
-    public void start() {
-        begin(() -> {
-            disk = DiskIdentity.claim(environment, config.walDir(), flags.name());
-            return StartProtocol.first(flags, processId, observe(), disk);
-        });
+    private StartProtocol first() {
+        disk = DiskIdentity.claim(environment, config.walDir(), flags.name());
+        return StartProtocol.first(flags, processId, observe(), disk);
     }
 
-    /**
-     * Begins the protocol of a former member, which joins under a new ID and only then gives up its files.
-     *
-     * @param formerPeerUrls addresses to ask besides those in the flags
-     */
-    public void rejoin(List<String> formerPeerUrls) {
-        begin(() -> {
-            var former = DiskIdentity.read(environment.disk(), config.walDir());
-            boolean duplicate = MarkerFile.SUPERSEDED
-                    .read(environment.disk(), config.dataDir())
-                    .isPresent();
-            long incarnationId = former == null || !former.used() || duplicate
-                    ? 0
-                    : former.incarnation().id();
-            rejoins = true;
-            disk = DiskIdentity.generate(environment, flags.name());
-            this.formerPeerUrls = formerPeerUrls;
-            return StartProtocol.rejoin(flags, processId, observe(), disk, incarnationId);
-        });
+    private StartProtocol rejoin(List<String> urls) {
+        var former = DiskIdentity.read(environment.disk(), config.walDir());
+        boolean duplicate =
+                MarkerFile.SUPERSEDED.read(environment.disk(), config.dataDir()).isPresent();
+        long incarnationId = former == null || !former.used() || duplicate
+                ? 0
+                : former.incarnation().id();
+        disk = DiskIdentity.generate(environment, flags.name());
+        formerPeerUrls = urls;
+        return StartProtocol.rejoin(flags, processId, observe(), disk, incarnationId);
     }
 
-    /** Begins the protocol of a member with this WAL. The caller starts that member itself. */
-    public void restart(WalMetadata wal) {
-        begin(() -> {
-            var stored = DiskIdentity.read(environment.disk(), config.walDir());
-            return StartProtocol.restart(
-                    flags, processId, observe(), wal, stored == null ? Incarnation.UNKNOWN : stored.incarnation());
-        });
+    private StartProtocol restart(WalMetadata wal) {
+        var stored = DiskIdentity.read(environment.disk(), config.walDir());
+        return StartProtocol.restart(
+                flags, processId, observe(), wal, stored == null ? Incarnation.UNKNOWN : stored.incarnation());
     }
 
-    private void begin(Supplier<StartProtocol> initial) {
-        execute(() -> {
-            protocol = initial.get();
-            onTimer();
-        });
-    }
-
-    /** Reports that the member has opened its files and takes part in elections. */
-    public void onOpened(MemberApi opened) {
-        execute(() -> {
-            member = opened;
-            opened.reportStarting(true);
-            step(new StartProtocol.Tick());
-        });
-    }
-
-    /** Reports that the member has applied everything that was committed before it started. */
-    public void onCaughtUp() {
-        execute(() -> {
-            caughtUp = true;
-            step(new StartProtocol.Tick());
-        });
-    }
-
-    /** Reports that a member of another incarnation with these peer URLs has tried to connect. */
-    public void onContacted(List<String> peerUrls) {
-        execute(() -> step(new StartProtocol.Contacted(peerUrls)));
-    }
-
-    /** Answers the request of another process. The stage does not complete if this process is stopping. */
-    public CompletionStage<ClusterInfoResponse> onRequest(ClusterInfoRequest request) {
-        var response = new CompletableFuture<ClusterInfoResponse>();
-        execute(() -> response.complete(respond(request)));
-        return response;
-    }
-
-    /** See {@link StartProtocol#notReadyReason}. */
-    public String notReadyReason() {
-        return notReadyReason;
-    }
-
-    private void execute(Runnable task) {
-        host.schedule(Duration.ZERO, task);
+    @Override
+    public Behavior<Command> onMessage(Command command) {
+        switch (command) {
+            case Opened opened -> {
+                member = opened.member();
+                step(new StartProtocol.Tick());
+            }
+            case Discovered(var addresses) -> {
+                discovering = false;
+                step(new StartProtocol.Discovered(Stream.concat(addresses.stream(), formerPeerUrls.stream())
+                        .toList()));
+            }
+            case Step(var event) -> step(event);
+            case Request(var request, var replyTo) -> replyTo.tell(respond(request));
+            case Timer.TICK -> onTimer();
+            case Timer.POLL_PEERS -> pollPeers();
+        }
+        return this;
     }
 
     private ClusterInfoResponse respond(ClusterInfoRequest request) {
         step(new StartProtocol.Requested(request));
-        var response = protocol().response(request).toBuilder();
+        var response = protocol.response(request).toBuilder();
         if (member == null) return response.build();
+        boolean caughtUp = member.serviceStatus().caughtUp();
         response.mergeFrom(
                         ClusterInfoService.describe(member, caughtUp, request).build())
                 .setUptimeSeconds(
@@ -202,35 +211,31 @@ public final class StartDriver {
         return (rejection == null ? response : response.setRejection(rejection)).build();
     }
 
-    private StartProtocol protocol() {
-        return Objects.requireNonNull(protocol);
-    }
-
     private void onTimer() {
         if (!discovering && environment.clock().nanoTime() - discoveredNanos >= DISCOVERY_INTERVAL.toNanos()) {
             discovering = true;
             discoveredNanos = environment.clock().nanoTime();
-            host.discover()
-                    .thenAccept(addresses -> execute(() -> {
-                        discovering = false;
-                        step(new StartProtocol.Discovered(Stream.concat(addresses.stream(), formerPeerUrls.stream())
-                                .toList()));
-                    }));
+            host.discover().thenAccept(addresses -> self.tell(new Discovered(addresses)));
         }
         step(new StartProtocol.Tick());
-        host.schedule(protocol().tickInterval(), this::onTimer);
+        getContext().scheduleOnce(protocol.tickInterval(), self, Timer.TICK);
     }
 
     private Observation observe() {
         var clock = environment.clock();
         return new Observation(
-                clock.nanoTime(), clock.epochMillis(), member == null ? null : LocalMember.of(member, caughtUp));
+                clock.nanoTime(),
+                clock.epochMillis(),
+                member == null
+                        ? null
+                        : LocalMember.of(member, member.serviceStatus().caughtUp()));
     }
 
     private void step(Event event) {
-        var effects = protocol().step(event, observe());
-        notReadyReason = protocol().notReadyReason();
-        if (member != null) member.setNotReadyReason(notReadyReason);
+        var effects = protocol.step(event, observe());
+        var reason = protocol.notReadyReason();
+        if (!reason.equals(notReadyReason)) owner.tell(new NotReady(reason));
+        notReadyReason = reason;
         effects.forEach(this::execute);
     }
 
@@ -243,17 +248,14 @@ public final class StartDriver {
             case StartProtocol.ChangeMembers(var change) -> member().changeMembers(change, outcome -> {});
             case StartProtocol.ReportOtherCluster(var address) ->
                 member().listener().onEvent(new MemberEvent.OtherIncarnationSeen(List.of(address)));
-            case StartProtocol.PollPeers(var delay) -> host.schedule(delay, this::pollPeers);
+            case StartProtocol.PollPeers(var delay) -> getContext().scheduleOnce(delay, self, Timer.POLL_PEERS);
             case StartProtocol.StartWarmUp start -> {
                 log.atInfo().addKeyValue("duration", flags.warmUp()).log("warming up before serving clients");
-                host.warmUp().thenAccept(reason -> execute(() -> step(new StartProtocol.WarmUpFailed(reason))));
+                host.warmUp().thenAccept(reason -> self.tell(new Step(new StartProtocol.WarmUpFailed(reason))));
             }
             case StartProtocol.EndWarmUp(var reason) ->
                 log.atInfo().addKeyValue("reason", reason).log("ended or skipped the warm-up");
-            case StartProtocol.Serve serve -> {
-                member().reportStarting(false);
-                host.serve();
-            }
+            case StartProtocol.Serve serve -> owner.tell(new Serve());
             case StartProtocol.Warn(var message, var fields) -> {
                 var line = log.atWarn();
                 for (var field : fields.entrySet()) line = line.addKeyValue(field.getKey(), field.getValue());
@@ -261,9 +263,9 @@ public final class StartDriver {
             }
             case StartProtocol.Supersede(var existing) -> {
                 MarkerFile.SUPERSEDED.write(environment, config.dataDir(), existing);
-                host.onSuperseded();
+                execute(new Stop(Stop.Cause.SUPERSEDED, "this member has bootstrapped a cluster that exists already"));
             }
-            case Stop stop -> host.stop(stop);
+            case Stop stop -> owner.tell(new Rejected(stop));
         }
     }
 
@@ -272,19 +274,19 @@ public final class StartDriver {
     }
 
     private void pollPeers() {
-        long self = member().memberId();
+        long ownId = member().memberId();
         member().statuses().thenAccept(statuses -> {
             var serving = new HashSet<Long>();
             var silent = new HashSet<Long>();
             for (var status : statuses) {
                 long id = status.getMember().getID();
-                if (id == self) continue;
+                if (id == ownId) continue;
                 if (!StatusExchange.hasResponded(status)) silent.add(id);
                 else if (!status.getStarting()
                         && !status.getStopping()
                         && status.getProblem().isEmpty()) serving.add(id);
             }
-            execute(() -> step(new StartProtocol.PeersPolled(serving, silent)));
+            self.tell(new Step(new StartProtocol.PeersPolled(serving, silent)));
         });
     }
 
@@ -292,13 +294,13 @@ public final class StartDriver {
         var connected = new AtomicBoolean();
         Runnable onConnected = () -> {
             connected.set(true);
-            execute(() -> step(new StartProtocol.Connected(query)));
+            self.tell(new Step(new StartProtocol.Connected(query)));
         };
         host.ask(query.address(), query.request(), onConnected).whenComplete((response, failure) -> {
             var event = failure == null
                     ? new StartProtocol.Responded(query, response)
                     : new StartProtocol.Failed(query, connected.get(), describe(failure, connected.get()));
-            execute(() -> step(event));
+            self.tell(new Step(event));
         });
     }
 
@@ -318,9 +320,9 @@ public final class StartDriver {
             log.atInfo()
                     .addKeyValue("cluster-id", MemberIds.hex(start.clusterId()))
                     .log("found the cluster to join");
-        if (rejoins) host.setFilesAside();
+        if (mode instanceof StartMode.Rejoin) host.setFilesAside();
         formerPeerUrls = List.of();
         record(start.incarnation());
-        host.startMember(start);
+        owner.tell(new Accepted(start));
     }
 }

@@ -127,7 +127,9 @@ public final class StartProtocol {
             /** The cluster considers the member's disk lost, and has given its place to another disk. */
             REPLACED,
             /** The disk has lost the log of a member. It can join again with a new identity. */
-            DISK_USED
+            DISK_USED,
+            /** The member has bootstrapped a cluster that exists already, and has written {@link MarkerFile#SUPERSEDED}. */
+            SUPERSEDED
         }
     }
 

@@ -1,5 +1,8 @@
 package io.actd.actors.cluster;
 
+import io.actd.actors.api.ServiceStatus;
+import io.actd.actors.api.ServiceStatus.Phase;
+import io.actd.actors.api.ServiceStatus.StoreFault;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerQueries;
@@ -22,9 +25,6 @@ public final class StatusExchange {
     private final MemberConfig.Reconfiguration config;
     private final PeerQueries queries;
     private final Duration timeout;
-    private volatile boolean starting;
-    private volatile boolean stopping;
-    private volatile boolean awaitsHandover;
 
     /** Creates an exchange that answers queries from now on. */
     public StatusExchange(MemberApi member, MemberConfig config, PeerQueries queries) {
@@ -53,35 +53,25 @@ public final class StatusExchange {
         return hasResponded(status) && !status.getProblem().equals(CORRUPT);
     }
 
-    /** See {@link MemberApi#reportStarting}. */
-    public void reportStarting(boolean notServingYet) {
-        starting = notServingYet;
-    }
-
-    /** Reports from now on that this member is shutting down, and whether it waits for votes to move first. */
-    public void reportStopping(boolean waits) {
-        awaitsHandover = waits;
-        stopping = true;
-    }
-
     private MemberStatus ownStatus() {
+        var status = member.serviceStatus();
         return MemberStatus.newBuilder()
                 .setVersion(ServerVersion.ACTD)
                 .setAppliedIndex(member.state().appliedIndex())
                 .setZone(config.zone())
-                .setStarting(starting)
-                .setStopping(stopping)
-                .setAwaitsHandover(awaitsHandover)
-                .setProblem(problem())
+                .setStarting(status.phase().compareTo(Phase.SERVING) < 0)
+                .setStopping(status.phase() == Phase.STOPPING)
+                .setAwaitsHandover(status.awaitsHandover())
+                .setProblem(problem(status))
                 .setManaged(config.autoJoin())
                 .build();
     }
 
-    private String problem() {
+    private String problem(ServiceStatus status) {
         var state = member.state();
-        if (state.isCorrupt() || state.store().damage().tableDamage() != null) return CORRUPT;
-        if (state.awaitsRepair()) return "its next entry needs a corrupt record";
-        var shortage = member.shortage();
+        if (status.storeFault() == StoreFault.CORRUPT || state.store().damage().tableDamage() != null) return CORRUPT;
+        if (status.storeFault() == StoreFault.AWAITS_REPAIR) return "its next entry needs a corrupt record";
+        var shortage = status.shortage();
         if (shortage != null) return shortage.reason();
         return member.state().alarms().active(AlarmType.NONE).stream()
                 .filter(alarm -> alarm.getMemberID() == member.memberId())

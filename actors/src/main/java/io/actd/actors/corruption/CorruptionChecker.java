@@ -21,7 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -58,9 +58,9 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     /**
      * Compares the stores, and replaces the local one if it is corrupt (spec OP-101).
      *
-     * @param whenDone called once, with false if the stores differ and no hash has a majority; must not block
+     * @param replyTo receives false if the stores differ and no hash has a majority
      */
-    public record CheckBeforeServing(Consumer<Boolean> whenDone) implements Command {}
+    public record CheckBeforeServing(ActorRef<Boolean> replyTo) implements Command {}
 
     private enum Tick implements Command {
         COMPARE_STORES,
@@ -91,8 +91,8 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     private final RevisionComparison revisions = new RevisionComparison();
     private long lastComparedCompaction;
 
-    /** The callback of a pending {@link CheckBeforeServing}. */
-    private @Nullable Consumer<Boolean> initialCheck;
+    /** The sender of a pending {@link CheckBeforeServing}. */
+    private @Nullable ActorRef<Boolean> initialCheck;
 
     /** Creates the behavior, which should run on {@link #dispatcher} and be restarted on failure. */
     public static Behavior<Command> create(Dependencies dependencies) {
@@ -162,7 +162,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
 
     private void onCheckBeforeServing(CheckBeforeServing check) {
         var store = member.state().store();
-        initialCheck = check.whenDone();
+        initialCheck = check.replyTo();
         if (!member.state().isCorrupt() && !compare(store.revision(), store.compactedRevision(), true))
             completeInitialCheck(true);
         else schedulePoll();
@@ -275,7 +275,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     }
 
     private void completeInitialCheck(boolean consistent) {
-        if (initialCheck != null) initialCheck.accept(consistent);
+        if (initialCheck != null) initialCheck.tell(consistent);
         initialCheck = null;
     }
 

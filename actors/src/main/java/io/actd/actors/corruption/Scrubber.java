@@ -9,7 +9,6 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.MvccStore;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -30,9 +29,6 @@ final class Scrubber extends AbstractMatchingBehavior<Scrubber.Command> {
         /** Asks for a whole pass, because more records are probably damaged. */
         SCRUB_SOON
     }
-
-    static final SupervisorStrategy ON_FAILURE =
-            SupervisorStrategy.restartWithBackoff(Duration.ofSeconds(1), Duration.ofMinutes(10), 0);
 
     private static final Duration INTERVAL = Duration.ofDays(1);
     private static final Duration LOAD_STEP = Duration.ofMillis(20);

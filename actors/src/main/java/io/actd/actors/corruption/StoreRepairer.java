@@ -1,6 +1,7 @@
 package io.actd.actors.corruption;
 
 import io.actd.actors.api.MemberEvent;
+import io.actd.actors.api.ServiceStatus.StoreFault;
 import io.actd.actors.api.TransferReason;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.cluster.StatusExchange;
@@ -20,6 +21,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Signal;
+import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -65,9 +67,17 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
         INSTANCE
     }
 
-    /** What the repairer uses of its member. */
+    /**
+     * What the repairer uses of its member.
+     *
+     * @param checkStore tells the applier that the store may have become corrupt, or usable again
+     */
     public record Dependencies(
-            MemberApi member, PeerTransport peers, Environment environment, Duration electionTimeout) {}
+            MemberApi member,
+            PeerTransport peers,
+            Environment environment,
+            Duration electionTimeout,
+            Runnable checkStore) {}
 
     private final TimerScheduler<Command> timers;
     private final Dependencies dependencies;
@@ -77,6 +87,10 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
     private final RecordFetcher fetcher;
     private final ActorRef<Scrubber.Command> scrubber;
     private boolean reportedCorruption;
+
+    /** Whether the applier needed a damaged record, as of the last time that the store was not corrupt. */
+    private boolean awaitsRepair;
+
     /** How often the voters were asked since one of them could have replaced the store. */
     private int roundsWithoutSource;
 
@@ -107,8 +121,7 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
         this.fetcher = new RecordFetcher(
                 member, dependencies.peers(), store, environment.clock(), dependencies.electionTimeout());
         this.scrubber = context.spawn(
-                Supervision.supervise(
-                        Scrubber.create(store, environment), environment.failpoints(), Scrubber.ON_FAILURE),
+                Supervision.restartSlowly(Scrubber.create(store, environment), environment.failpoints()),
                 "scrubber-" + Long.toUnsignedString(member.nextRequestId()),
                 StoreFlusher.dispatcher());
         context.watch(scrubber);
@@ -136,6 +149,7 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
 
     @Override
     public Behavior<Command> onSignal(Signal signal) {
+        if (signal instanceof Terminated) return Behaviors.stopped(); // the scrubber has failed for good
         if (!(signal instanceof PostStop)) return Behaviors.unhandled();
         damage.setListener(null);
         return this;
@@ -151,10 +165,12 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
     }
 
     private void check() {
+        dependencies.checkStore().run();
         boolean corrupt = damage.corruption() != null;
         if (corrupt && !reportedCorruption) reportCorruption();
         reportedCorruption = corrupt;
         if (corrupt) return;
+        awaitsRepair = member.serviceStatus().storeFault() == StoreFault.AWAITS_REPAIR;
         if (!timers.isTimerActive(AskVoters.INSTANCE)) askVoters();
         if (damage.recordCount() == 0) return;
         timers.startSingleTimer(Check.INSTANCE, POLL_INTERVAL);
@@ -169,7 +185,7 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
     /** Returns null unless only a snapshot can help. The peers may have compacted a record that this member's next entry needs. */
     private @Nullable String replacementReason() {
         if (damage.tableDamage() != null) return damage.tableDamage();
-        return member.state().awaitsRepair() && fetcher.hasGivenUp()
+        return awaitsRepair && fetcher.hasGivenUp()
                 ? "the next entry needs a damaged record that no peer supplies"
                 : null;
     }

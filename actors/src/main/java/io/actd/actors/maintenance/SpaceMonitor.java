@@ -27,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -97,10 +96,6 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
     /** A small backend quota needs room for a large request instead, up to half of the quota. */
     private static final long LARGE_REQUEST_BYTES = 2 << 20;
 
-    /** Restarts with exponential backoff, so that a failing file system is not polled constantly. */
-    public static final SupervisorStrategy ON_FAILURE =
-            SupervisorStrategy.restartWithBackoff(INTERVAL, Duration.ofMinutes(1), 0);
-
     private final TimerScheduler<Command> timers;
     private final MemberApi member;
     private final MemberConfig config;
@@ -138,7 +133,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
     /**
      * Creates the behavior, which must run on a blocking dispatcher.
      *
-     * @param onChecked receives the new {@link MemberApi#shortage} after each check
+     * @param onChecked receives the shortage, or null, after each check
      */
     public static Behavior<Command> create(
             MemberApi member, MemberConfig config, Storage storage, Consumer<@Nullable SpaceShortage> onChecked) {
@@ -205,7 +200,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
                         ? status.getProblem().isEmpty()
                         : starting);
         boolean dispensable = healthy.size() >= member.state().membership().quorum();
-        leftBehind |= dispensable && !starting && member.shortage() != null;
+        leftBehind |= dispensable && !starting && member.serviceStatus().shortage() != null;
         react(space, dispensable);
         if (!dispensable || proposing || !member.status().isLeader()) return;
         var self = getContext().getSelf();
@@ -259,7 +254,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
         // The store has stopped growing, and the other members could not take all reads.
         if (member.isLearner() ? member.state().alarms().any(AlarmType.NOSPACE) : NoSpaceAlarm.isRaised(member))
             return null;
-        boolean recovering = member.shortage() != null;
+        boolean recovering = member.serviceStatus().shortage() != null;
         // A voter that is needed again keeps reporting its problem until the alarm does that.
         if (lowOnSpace && (dispensable || (recovering && space.spareBytes() < 0)))
             return new SpaceShortage("its disk is nearly full", missingBytes, false);
@@ -272,7 +267,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
     }
 
     private void report(@Nullable SpaceShortage shortage) {
-        var before = member.shortage();
+        var before = member.serviceStatus().shortage();
         if (shortage == null && before != null) getContext().getLog().info("this member serves clients again");
         if (shortage != null && (before == null || !before.cause().equals(shortage.cause())))
             getContext().getLog().warn("this member serves no clients, because {}", shortage.reason());

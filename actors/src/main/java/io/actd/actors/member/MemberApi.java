@@ -18,13 +18,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A running member, as its process sees it: its state and log, leases, watches, membership and exit status.
+ * A running member, as its process sees it: its state and log, leases, watches and membership.
  * Thread-safe.
  */
 public interface MemberApi extends ProposalApi, ReadApi {
@@ -36,13 +34,6 @@ public interface MemberApi extends ProposalApi, ReadApi {
 
     /** Returns the identity of the disk that holds the WAL, and the cluster incarnation that the WAL belongs to. */
     DiskIdentity disk();
-
-    /** Returns a stage that completes, never exceptionally, when this member has closed its files. */
-    CompletionStage<ExitReason> whenExited();
-
-    /** Returns the failure that made this member exit; null if there was none. */
-    @Nullable
-    Throwable failure();
 
     /** Renews a lease and responds with a {@code LeaseKeepAliveResponse} (spec L-10 to L-14). */
     void keepAlive(long leaseId, ResponseCallback callback);
@@ -69,9 +60,9 @@ public interface MemberApi extends ProposalApi, ReadApi {
     /** Has the leader, which may be another member, run {@link #transferLeadership}. */
     void forwardLeadershipTransfer(long to, ResponseCallback callback);
 
-    /** Passes the IDs of the members whose logs have this index to {@code reply}, which must not block. Only a leader knows any. */
-    default void findReplicas(long index, Consumer<Set<Long>> reply) {
-        reply.accept(Set.of());
+    /** Returns the IDs of the members whose logs have this index. Only a leader knows any. */
+    default CompletionStage<Set<Long>> findReplicas(long index) {
+        return CompletableFuture.completedStage(Set.of());
     }
 
     /** The peers that are connected to this member. */
@@ -109,11 +100,8 @@ public interface MemberApi extends ProposalApi, ReadApi {
     /** Makes the peer transport dial a member also at these addresses, at which that member has responded. */
     default void introduce(PeerAddress found) {}
 
-    /** Sets whether this member's status says that it does not serve clients yet. */
-    default void reportStarting(boolean starting) {}
-
-    /** Sets the result of {@link #notReadyReason}. */
-    default void setNotReadyReason(String reason) {}
+    /** Makes this member exit if an actor terminates that is not one of its descendants. */
+    default void watch(ActorRef<?> actor) {}
 
     /** Returns the hub, which expects a {@link WatchHub.Open} for each new Watch RPC. */
     ActorRef<WatchHub.Command> watchHub();

@@ -10,11 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * lead to the same process; the process at the URLs from the membership has precedence.
  *
  * <p>Without a connection, messages are queued until the next dial attempt fails. They are then reported as unsent,
- * like those that overflow a channel. On failure: resumed, which loses one message.
+ * like those that overflow a channel. On failure: restarted, with new connections.
  */
 final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     private static final Duration REDIAL_DELAY = Duration.ofMillis(200);
@@ -50,13 +55,12 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     record Accepted(PeerConnection connection) implements Command {}
 
     /** Stops the actor, and closes the connections that it dialed. Earlier messages are written first. */
-    record Stop(CompletableFuture<Void> stopped) implements Command {}
+    record Stop(ActorRef<Done> replyTo) implements Command {}
 
     private record Dial(ChannelType type) implements Command {}
 
-    private record Dialed(PeerUrl url, PeerConnection connection) implements Command {}
-
-    private record DialFailed(ChannelType type, String error) implements Command {}
+    private record Dialed(
+            ChannelType type, Attempt attempt, @Nullable Throwable error) implements Command {}
 
     private record Closed(PeerConnection connection) implements Command {}
 
@@ -72,21 +76,33 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         }
     }
 
+    /** Outlives a restart of the actor. */
+    private static final class Urls {
+        List<PeerUrl> listed = List.of();
+        List<PeerUrl> found = List.of();
+    }
+
     private final long id;
     private final PeerContext peers;
     private final TcpTransport transport;
     private final PeerChannel pipeline;
     private final PeerChannel stream;
     private final Map<ChannelType, Attempt> attempts = new EnumMap<>(ChannelType.class);
-    private List<PeerUrl> urls;
-    private List<PeerUrl> foundUrls = List.of();
+    private final TimerScheduler<Command> timers;
+    private final Urls urls;
     private long lostReportedNanos;
 
     private Peer(
-            ActorContext<Command> context, long id, List<PeerUrl> urls, PeerContext peers, TcpTransport transport) {
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            long id,
+            Urls urls,
+            PeerContext peers,
+            TcpTransport transport) {
         super(context);
         context.setLoggerName(Peer.class);
         this.id = id;
+        this.timers = timers;
         this.urls = urls;
         this.peers = peers;
         this.transport = transport;
@@ -99,7 +115,10 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     }
 
     static Behavior<Command> create(long id, List<PeerUrl> urls, PeerContext peers, TcpTransport transport) {
-        return Behaviors.setup(context -> new Peer(context, id, urls, peers, transport));
+        var known = new Urls();
+        known.listed = urls;
+        return Behaviors.setup(
+                context -> Behaviors.withTimers(timers -> new Peer(context, timers, id, known, peers, transport)));
     }
 
     @Override
@@ -107,14 +126,14 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         switch (command) {
             case Send(PeerMessage message) -> split(message).forEach(this::onSend);
             case SetUrls(List<PeerUrl> changed) -> onSetUrls(changed);
-            case SetFoundUrls(List<PeerUrl> found) -> foundUrls = found;
+            case SetFoundUrls(List<PeerUrl> found) -> urls.found = found;
             case Accepted(PeerConnection connection) -> onAccepted(connection);
             case Dial(ChannelType type) -> onDial(type);
-            case Dialed(PeerUrl url, PeerConnection connection) -> onDialed(url, connection);
-            case DialFailed(ChannelType type, String error) -> onDialFailed(type, error);
+            case Dialed dialed -> onDialed(dialed);
             case Closed(PeerConnection connection) -> onClosed(connection);
-            case Stop(CompletableFuture<Void> stopped) -> {
-                onStop(stopped);
+            case Stop(var replyTo) -> {
+                abort("stopped");
+                replyTo.tell(Done.getInstance());
                 return Behaviors.stopped();
             }
         }
@@ -149,13 +168,15 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     }
 
     private void onSetUrls(List<PeerUrl> changed) {
-        urls = changed;
+        urls.listed = changed;
         for (var attempt : attempts.values())
             if (!dialTargets().contains(attempt.url())) attempt.abort("its peer URLs have changed");
     }
 
     private List<PeerUrl> dialTargets() {
-        return Stream.concat(urls.stream(), foundUrls.stream()).distinct().toList();
+        return Stream.concat(urls.listed.stream(), urls.found.stream())
+                .distinct()
+                .toList();
     }
 
     /** Closes the connection, and returns true, if a different process with the peer's ID is connected and alive. */
@@ -167,8 +188,15 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         return second;
     }
 
-    private void onDialed(PeerUrl url, PeerConnection connection) {
-        if (!urls.contains(url) && rejectSecondProcess(connection)) redial(connection.type);
+    private void onDialed(Dialed dialed) {
+        if (!dialed.attempt().equals(attempts.get(dialed.type()))) return; // it began before a restart
+        var url = dialed.attempt().url();
+        if (dialed.error() != null) {
+            onDialFailed(dialed.type(), url + ": " + PeerIo.describe(dialed.error()));
+            return;
+        }
+        var connection = dialed.attempt().result().join();
+        if (!urls.listed.contains(url) && rejectSecondProcess(connection)) redial(connection.type);
         else add(connection);
     }
 
@@ -190,14 +218,9 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         }
         var last = attempts.get(type);
         var url = targets.get(last == null ? 0 : (targets.indexOf(last.url()) + 1) % targets.size());
-        var result = transport.dial(id, url, type);
-        attempts.put(type, new Attempt(url, result));
-        getContext()
-                .pipeToSelf(
-                        result,
-                        (connection, error) -> error == null
-                                ? new Dialed(url, connection)
-                                : new DialFailed(type, url + ": " + PeerIo.describe(error)));
+        var attempt = new Attempt(url, transport.dial(id, url, type));
+        attempts.put(type, attempt);
+        getContext().pipeToSelf(attempt.result(), (connection, error) -> new Dialed(type, attempt, error));
     }
 
     private void onDialFailed(ChannelType type, String error) {
@@ -249,14 +272,22 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     }
 
     private void redial(ChannelType type) {
-        getContext().scheduleOnce(REDIAL_DELAY, getContext().getSelf(), new Dial(type));
+        timers.startSingleTimer(new Dial(type), REDIAL_DELAY);
     }
 
-    private void onStop(CompletableFuture<Void> stopped) {
+    @Override
+    public Behavior<Command> onSignal(Signal signal) {
+        if (!(signal instanceof PreRestart)) return Behaviors.unhandled();
+        abort("restarted");
+        connections().forEach(connection -> connection.close("restarted"));
+        peers.listener().onUnreachable(id);
+        return this;
+    }
+
+    private void abort(String reason) {
         stream.drain(peers.listener()::onUnsent);
         pipeline.drain(peers.listener()::onUnsent);
-        attempts.values().forEach(attempt -> attempt.abort("stopped"));
-        stopped.complete(null);
+        attempts.values().forEach(attempt -> attempt.abort(reason));
     }
 
     private void reportUnsent(PeerMessage message, String reason) {

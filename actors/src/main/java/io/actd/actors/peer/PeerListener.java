@@ -1,5 +1,7 @@
 package io.actd.actors.peer;
 
+import org.apache.pekko.actor.typed.ActorRef;
+
 /**
  * Receives messages from peers, and reports of lost messages. Called on any thread, in order per peer and channel; must
  * not block.
@@ -26,4 +28,10 @@ public interface PeerListener {
     default boolean wasRemoved(long peer) {
         return false;
     }
+
+    /** The network has started an actor that is no child of the member, and that must not terminate. */
+    default void onActorStarted(ActorRef<?> actor) {}
+
+    /** The network is about to stop that actor. */
+    default void onActorStopping(ActorRef<?> actor) {}
 }

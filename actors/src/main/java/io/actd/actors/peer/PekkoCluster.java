@@ -1,133 +1,122 @@
 package io.actd.actors.peer;
 
-import com.google.common.util.concurrent.Uninterruptibles;
-import io.actd.persistence.environment.Clock;
+import io.actd.actors.supervision.Supervision;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an actor system with Artery and Pekko Cluster running (ADR 4). A system can join a cluster only once, so one that is
- * discarded, terminates or fails to start is replaced, with exponential backoff. Thread-safe; only {@link #close} blocks.
+ * The actor system with Artery and Pekko Cluster (ADR 4). A system can join a cluster only once. It therefore belongs to an actor, which
+ * fails when the system has terminated, and creates the next one when it is restarted. Thread-safe.
  */
 public final class PekkoCluster implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PekkoCluster.class);
-    private static final long MIN_BACKOFF_MILLIS = 250;
-    private static final long MAX_BACKOFF_MILLIS = 30_000;
-    private static final Duration RESET_BACKOFF_AFTER = Duration.ofMinutes(1);
     private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(10);
 
     /** Never starts. */
-    public static final PekkoCluster NONE = new PekkoCluster("", null, Clock.system());
+    public static final PekkoCluster NONE = new PekkoCluster("", null, false);
+
+    /** Terminates and replaces this system, if it is the current one. */
+    record Discard(ActorSystem<?> system, String reason) implements DeadLetterSuppression {}
 
     private final String arteryUrl;
     private final @Nullable Callable<ActorSystem<?>> factory;
-    private final Clock clock;
-    private final CountDownLatch closed = new CountDownLatch(1);
-
-    // Guarded by this.
-    private @Nullable CompletableFuture<Void> stopped;
-    private @Nullable ActorSystem<?> current;
-    private Runnable onChange = () -> {};
+    private final boolean startsAlone;
+    private volatile @Nullable ActorSystem<?> current;
+    private volatile CompletableFuture<Done> terminated = CompletableFuture.completedFuture(Done.getInstance());
 
     /**
-     * Creates no system or thread until {@link #start}.
+     * Creates no system yet.
      *
      * @param arteryUrl where other members reach the system; empty if they cannot
      * @param factory creates a system with the settings of {@link PeerConfig#of}, and may block; null for {@link #NONE}
+     * @param startsAlone whether it runs even while the member has no peer
      */
-    public PekkoCluster(String arteryUrl, @Nullable Callable<ActorSystem<?>> factory, Clock clock) {
+    public PekkoCluster(String arteryUrl, @Nullable Callable<ActorSystem<?>> factory, boolean startsAlone) {
         this.arteryUrl = arteryUrl;
         this.factory = factory;
-        this.clock = clock;
+        this.startsAlone = startsAlone;
     }
 
     String arteryUrl() {
         return arteryUrl;
     }
 
-    /** Begins to create the first system. Idempotent. */
-    public synchronized void start() {
-        var systems = factory;
-        if (systems == null || stopped != null || closed.getCount() == 0) return;
-        stopped = CompletableFuture.runAsync(
-                () -> supervise(systems),
-                Thread.ofPlatform().name("actd-pekko-cluster").daemon()::start);
+    boolean isNeeded(int members) {
+        return factory != null && (startsAlone || members > 1);
     }
 
     /** Returns the running system; empty before the first one, and between two. */
-    public synchronized Optional<ActorSystem<?>> current() {
+    public Optional<ActorSystem<?>> current() {
         return Optional.ofNullable(current);
     }
 
-    /** Runs the action, which must not block, now and whenever {@link #current} has changed. Replaces the previous action. */
-    synchronized void subscribe(Runnable action) {
-        if (factory != null) onChange = action;
-        action.run();
+    /** Returns the supervised actor, which blocks. It tells the monitor whenever {@link #current} has changed. */
+    Behavior<Discard> behavior(ActorRef<ReachabilityMonitor.Command> monitor) {
+        Behavior<Discard> owner = Behaviors.setup(context -> {
+            var system = createSystem();
+            current = system;
+            monitor.tell(new ReachabilityMonitor.SystemChanged());
+            context.pipeToSelf(system.getWhenTerminated(), (done, failure) -> new Discard(system, "it has terminated"));
+            return Behaviors.receive(Discard.class)
+                    .onMessage(Discard.class, discard -> discard.system() == system, PekkoCluster::fail)
+                    .onAnyMessage(late -> Behaviors.same())
+                    .onSignal(PreRestart.class, signal -> terminate(system, monitor))
+                    .onSignal(PostStop.class, signal -> terminate(system, monitor))
+                    .build();
+        });
+        return Behaviors.setup(context -> Behaviors.supervise(owner)
+                .onFailure(
+                        Exception.class,
+                        Supervision.strategy(context.getSystem(), "slow-restart")
+                                .withLoggingEnabled(false)));
     }
 
-    /** Terminates and replaces this system, if it is the current one. */
-    synchronized void discard(ActorSystem<?> system, String reason) {
-        if (system != current) return;
-        log.atInfo().addKeyValue("reason", reason).log("recreating the actor system of Pekko Cluster");
-        setCurrent(null);
-    }
-
-    private synchronized void setCurrent(@Nullable ActorSystem<?> system) {
-        current = system;
-        onChange.run();
-        notifyAll();
-    }
-
-    private void supervise(Callable<ActorSystem<?>> systems) {
-        long backoffMillis = 0;
-        while (!Uninterruptibles.awaitUninterruptibly(closed, backoffMillis, TimeUnit.MILLISECONDS)) {
-            long startNanos = clock.nanoTime();
-            try {
-                run(systems.call());
-            } catch (Exception | LinkageError e) {
-                log.atWarn()
-                        .addKeyValue("error", e.toString())
-                        .log("the actor system of Pekko Cluster has failed; Raft is not affected");
-            }
-            if (clock.nanoTime() - startNanos > RESET_BACKOFF_AFTER.toNanos()) backoffMillis = 0;
-            backoffMillis = Math.clamp(2 * backoffMillis, MIN_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS);
-        }
-    }
-
-    /** Returns when the system has been discarded and has terminated. */
-    private void run(ActorSystem<?> system) throws InterruptedException, ExecutionException, TimeoutException {
+    private ActorSystem<?> createSystem() {
+        close();
         try {
-            synchronized (this) {
-                if (closed.getCount() > 0) setCurrent(system);
-                system.getWhenTerminated().thenRun(() -> discard(system, "it has terminated"));
-                while (current == system) wait();
-            }
-        } finally {
-            system.terminate();
+
+            return Objects.requireNonNull(factory).call();
+        } catch (Exception | LinkageError e) { // Pekko would treat a LinkageError as fatal for the member
+            log.atWarn()
+                    .addKeyValue("error", e.toString())
+                    .log("the actor system of Pekko Cluster has failed; Raft is not affected");
+            throw new IllegalStateException(e);
         }
-        system.getWhenTerminated().toCompletableFuture().get(TERMINATION_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** Terminates the system, and creates no other. */
+    private static Behavior<Discard> fail(Discard discard) {
+        log.atInfo().addKeyValue("reason", discard.reason()).log("recreating the actor system of Pekko Cluster");
+        throw new IllegalStateException(discard.reason());
+    }
+
+    private Behavior<Discard> terminate(ActorSystem<?> system, ActorRef<ReachabilityMonitor.Command> monitor) {
+        current = null;
+        monitor.tell(new ReachabilityMonitor.SystemChanged());
+        system.terminate();
+        var done = new CompletableFuture<Done>();
+        system.getWhenTerminated().thenAccept(done::complete);
+        terminated = done.completeOnTimeout(Done.getInstance(), TERMINATION_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        return Behaviors.same();
+    }
+
+    /** Blocks until the last system has terminated. Call it after the actor has stopped. */
     @Override
     public void close() {
-        CompletableFuture<Void> supervision;
-        synchronized (this) {
-            closed.countDown();
-            onChange = () -> {};
-            setCurrent(null);
-            supervision = stopped;
-        }
-        if (supervision != null) supervision.join();
+        terminated.join();
     }
 }

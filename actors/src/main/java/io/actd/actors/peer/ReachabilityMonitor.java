@@ -11,8 +11,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the leader forms a Pekko cluster, and downs the nodes that stay unreachable. A member discards its actor system if that is
  * downed, or stays outside the leader's cluster. A quarantine makes a node unreachable, and so ends in the same way.
  *
- * <p>Senders: {@link TcpTransport}, Pekko Cluster and its timers. On failure: resumed.
+ * <p>Senders: {@link TcpTransport}, Pekko Cluster and its timers. On failure: restarted, with a new actor system.
  */
 final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMonitor.Command> {
     /** Limits how often the time outside the leader's cluster doubles. */
@@ -45,13 +47,22 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
     /** @param arteryUrl replaces the address from its peer URLs; empty if that member takes no part in the Pekko cluster */
     record Announced(long memberId, String arteryUrl) implements Command {}
 
-    private record SystemChanged() implements Command {}
+    record SystemChanged() implements Command {}
+
+    private record GaveUp() implements Command {}
 
     private record Observed(ActorSystem<?> system, ClusterDomainEvent event) implements Command {}
 
     private record StayedUnreachable(UniqueAddress node) implements Command {}
 
     private record StayedOutside() implements Command {}
+
+    /** What the transport has said, and does not repeat after a restart of this actor. */
+    private static final class Known {
+        final Map<Long, String> announced = new HashMap<>();
+        Collection<PeerAddress> members = List.of();
+        long raftLeader;
+    }
 
     private final long selfId;
     private final TimerScheduler<Command> timers;
@@ -60,12 +71,13 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
     private final PeerMetrics metrics;
     private final Duration downAfter;
     private final Duration rejoinAfter;
-    private final Map<Long, String> announced = new HashMap<>();
+
+    private final Known known;
     /** The members that have an address in Pekko Cluster, including this one. */
     private final NavigableMap<Long, Address> addresses = new TreeMap<>(Long::compareUnsigned);
 
-    private Collection<PeerAddress> members = List.of();
-    private long raftLeader;
+    /** Owns the actor system; null until that is needed. */
+    private @Nullable ActorRef<PekkoCluster.Discard> child;
     /** Each has a timer for {@link StayedUnreachable}. */
     private Set<UniqueAddress> suspects = Set.of();
     /** Systems that have stayed outside the leader's cluster since one was last inside. */
@@ -78,27 +90,29 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
     private ReachabilityMonitor(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
-            long selfId,
             PekkoCluster pekko,
-            PeerListener listener,
-            PeerMetrics metrics) {
+            PeerContext peers,
+            Known known) {
         super(context);
         context.setLoggerName(ReachabilityMonitor.class); // otherwise the logger is named after the timer scheduler
-        this.selfId = selfId;
+        this.selfId = peers.self().memberId();
         this.timers = timers;
         this.pekko = pekko;
-        this.listener = listener;
-        this.metrics = metrics;
+        this.listener = peers.listener();
+        this.metrics = peers.metrics();
+
+        this.known = known;
         var config = context.getSystem().settings().config();
         this.downAfter = config.getDuration("actd.peer.down-unreachable-after");
         this.rejoinAfter = config.getDuration("actd.peer.rejoin-after");
-        var self = context.getSelf();
-        pekko.subscribe(() -> self.tell(new SystemChanged()));
+        listener.onReachability(reachability);
+        onMembers(known.members);
     }
 
-    static Behavior<Command> create(long selfId, PekkoCluster pekko, PeerListener listener, PeerMetrics metrics) {
-        return Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new ReachabilityMonitor(context, timers, selfId, pekko, listener, metrics)));
+    static Behavior<Command> create(PekkoCluster pekko, PeerContext peers) {
+        var known = new Known();
+        return Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new ReachabilityMonitor(context, timers, pekko, peers, known)));
     }
 
     @Override
@@ -106,11 +120,13 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
         switch (command) {
             case Members(Collection<PeerAddress> applied) -> onMembers(applied);
             case LeaderChanged(long memberId) -> onLeaderChanged(memberId);
-            case Announced(long memberId, String arteryUrl) -> announced.put(memberId, arteryUrl);
+            case Announced(long memberId, String arteryUrl) -> known.announced.put(memberId, arteryUrl);
             case SystemChanged changed -> onSystemChanged();
             case Observed observed -> onObserved(observed);
             case StayedUnreachable stayed -> onStayedUnreachable(stayed.node());
             case StayedOutside stayed -> onStayedOutside();
+            case GaveUp gaveUp ->
+                getContext().getLog().error("Pekko Cluster keeps failing; this member continues without it");
         }
         if (node == null) publish(Reachability.NONE);
         else update(node);
@@ -119,14 +135,17 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
 
     private void onMembers(Collection<PeerAddress> applied) {
         var ids = applied.stream().map(PeerAddress::memberId).toList();
-        for (var member : members) if (!ids.contains(member.memberId())) metrics.peerRemoved(member.memberId());
-        members = applied;
-        announced.keySet().retainAll(ids);
-        if (applied.size() > 1) pekko.start();
+        for (var member : known.members) if (!ids.contains(member.memberId())) metrics.peerRemoved(member.memberId());
+        known.members = applied;
+        known.announced.keySet().retainAll(ids);
+        if (child != null || !pekko.isNeeded(applied.size())) return;
+        child = getContext()
+                .spawn(pekko.behavior(getContext().getSelf()), "pekko-cluster", DispatcherSelector.blocking());
+        getContext().watchWith(child, new GaveUp());
     }
 
     private void onLeaderChanged(long memberId) {
-        raftLeader = memberId;
+        known.raftLeader = memberId;
         failedJoins = 0;
         timers.cancel(new StayedOutside());
     }
@@ -141,14 +160,14 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
         try {
             node = new PekkoNode(system, event -> self.tell(new Observed(system, event)));
         } catch (RuntimeException | LinkageError e) {
-            pekko.discard(system, e.toString());
+            discard(system, e.toString());
         }
     }
 
     private void onObserved(Observed observed) {
         if (node == null || node.system != observed.system()) return;
         node.apply(observed.event());
-        if (node.isDown()) discard("it was downed");
+        if (node.isDown()) discard(node.system, "it was downed");
     }
 
     private void onStayedUnreachable(UniqueAddress suspect) {
@@ -159,11 +178,11 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
 
     private void onStayedOutside() {
         failedJoins++;
-        discard("it stays outside the Pekko cluster of the leader");
+        if (node != null) discard(node.system, "it stays outside the Pekko cluster of the leader");
     }
 
-    private void discard(String reason) {
-        if (node != null) pekko.discard(node.system, reason);
+    private void discard(ActorSystem<?> system, String reason) {
+        if (child != null) child.tell(new PekkoCluster.Discard(system, reason));
         node = null;
     }
 
@@ -190,10 +209,10 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
 
     private void updateAddresses(Address self) {
         addresses.clear();
-        for (var member : members) {
+        for (var member : known.members) {
             long id = member.memberId();
-            var urls = announced.containsKey(id)
-                    ? List.of(announced.get(id))
+            var urls = known.announced.containsKey(id)
+                    ? List.of(known.announced.get(id))
                     : member.peerUrls().stream().sorted().toList();
             if (id == selfId) addresses.put(id, self);
             else if (!pekko.arteryUrl().isEmpty())
@@ -203,9 +222,9 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
 
     /** The Raft leader, or 0. If it has no address, the member with the lowest ID that has one takes its part. */
     private long leader() {
-        if (addresses.containsKey(raftLeader)) return raftLeader;
-        boolean known = members.stream().anyMatch(member -> member.memberId() == raftLeader);
-        return known && !addresses.isEmpty() ? addresses.firstKey() : 0;
+        if (addresses.containsKey(known.raftLeader)) return known.raftLeader;
+        boolean listed = known.members.stream().anyMatch(member -> member.memberId() == known.raftLeader);
+        return listed && !addresses.isEmpty() ? addresses.firstKey() : 0;
     }
 
     /** The leader prefers an existing cluster. That may never admit it, though, because nobody in it downs unreachable nodes. */
@@ -231,7 +250,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
         var before = reachability;
         reachability = now;
         listener.onReachability(now);
-        for (var member : members) {
+        for (var member : known.members) {
             long id = member.memberId();
             if (now.isReachable(id) != before.isReachable(id)) report(id, now.isReachable(id));
         }

@@ -181,11 +181,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     @Override
     public PeerTransport open(ActorContext<?> guardian, PeerIdentity self, PeerListener listener) {
         var system = guardian.getSystem();
-        var reachabilityMonitor = guardian.spawn(
-                Supervision.resumeOnFailure(
-                        ReachabilityMonitor.create(self.memberId(), cluster, listener, metrics),
-                        environment.failpoints()),
-                "reachability-monitor");
+
         var hello = Hello.newBuilder()
                 .setIncarnationId(self.clusterId())
                 .setMemberId(self.memberId())
@@ -195,6 +191,9 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
         // A longer message would not fit into the heap when it is decoded, logged and applied.
         long inboundBytes = Math.min(Runtime.getRuntime().maxMemory() / 4, 2L * FrameDecoder.MAX_MESSAGE_BYTES);
         var context = new PeerContext(self, listener, metrics, environment, log, new Semaphore((int) inboundBytes));
+        var reachabilityMonitor = guardian.spawn(
+                Supervision.restartSlowly(ReachabilityMonitor.create(cluster, context), environment.failpoints()),
+                "reachability-monitor");
         var opened = new TcpTransport(hello, context, system, dialer, reachabilityMonitor);
         CoordinatedShutdown.get(system)
                 .addTask(SHUTDOWN_PHASE, "peers", () -> opened.stop().thenApply(stopped -> Done.getInstance()));

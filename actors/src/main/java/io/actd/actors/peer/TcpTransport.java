@@ -1,5 +1,6 @@
 package io.actd.actors.peer;
 
+import io.actd.actors.api.Ask;
 import io.actd.actors.supervision.Supervision;
 import io.actd.protocol.peer.PeerProto.ChannelType;
 import io.actd.protocol.peer.PeerProto.HandshakeRequest;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -115,18 +117,19 @@ final class TcpTransport implements PeerTransport {
         if (stopped || id == hello.getMemberId()) return;
         var behavior = Peer.create(id, PeerUrl.parseAll(member.peerUrls()), context, this);
         var peer = system.systemActorOf(
-                Supervision.resumeOnFailure(behavior, context.environment().failpoints()),
+                Supervision.restartOnFailure(behavior, context.environment().failpoints()),
                 "peer-" + ++spawned,
                 DispatcherSelector.fromConfig("actd.raft-dispatcher"));
         peers.put(id, peer);
+        context.listener().onActorStarted(peer);
         for (var connection : accepted)
             if (connection.remote.getMemberId() == id) peer.tell(new Peer.Accepted(connection));
     }
 
-    private CompletableFuture<Void> stop(long id) {
-        var done = new CompletableFuture<Void>();
-        peers.remove(id).tell(new Peer.Stop(done));
-        return done;
+    private CompletableFuture<Done> stop(long id) {
+        var peer = peers.remove(id);
+        context.listener().onActorStopping(peer);
+        return Ask.ask(peer, Peer.Stop::new, PeerIo.HANDSHAKE_TIMEOUT, system.scheduler());
     }
 
     /** Completes when the messages sent so far have been handed to the event loop. Later ones are dropped. */

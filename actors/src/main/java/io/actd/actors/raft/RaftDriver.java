@@ -97,6 +97,7 @@ final class RaftDriver {
                 dependencies.raft(), recovered, dependencies.environment().random());
         compactor.onLogStart(log.snapshot());
         wal.onRecovered(log.hardState(), raft.logBytes());
+        applier.tell(Applier.CheckStore.INSTANCE);
         dependencies.onMembershipChange().run();
         feed(new Event.Tick());
         campaignIfAlone();
@@ -114,7 +115,7 @@ final class RaftDriver {
             case RaftNode.ProposeInTerm propose -> onProposeInTerm(propose);
             case RaftNode.ChangeMembers change -> onChangeMembers(change);
             case RaftNode.TransferLeadership transfer -> onTransferLeadership(transfer);
-            case RaftNode.FindReplicas find -> find.reply().accept(replicasOf(find.index()));
+            case RaftNode.FindReplicas find -> find.replyTo().tell(replicasOf(find.index()));
             case RaftNode.FromWalWriter(WalWriter.Persisted persisted) -> onPersisted(persisted.batchId());
             case RaftNode.FromWalWriter(WalWriter.Recovered again) ->
                 throw new IllegalStateException("WAL was recovered twice");
@@ -127,8 +128,10 @@ final class RaftDriver {
             }
             case RaftNode.FromApplier(Applier.ResponsesMayBeLost(var ids)) -> requests.onResponsesMayBeLost(ids);
             case RaftNode.FromApplier(Applier.IndexReleased released) -> effects.installer.open();
+            case RaftNode.FromApplier(Applier.StoreLost(long index)) -> feed(new Event.StoreLost(index));
+            case RaftNode.FromApplier(Applier.StoreRecovered recovered) -> onStoreRecovered();
             case RaftNode.FromReceiver from -> feed(effects.installer.onOpenResponse(from.response()));
-            case RaftNode.FlushStore flush -> applier.tell(Applier.FlushDue.INSTANCE);
+            case RaftNode.ToApplier(var message) -> applier.tell(message);
         }
     }
 
@@ -275,15 +278,8 @@ final class RaftDriver {
         compactor.saveIfDue(snapshot, raft().retainAfterIndex(), raft().membershipIndex());
     }
 
-    private void reportLostStore() {
-        // The index is read first, so that the core recognizes a store that the applier is about to replace.
-        long appliedIndex = dependencies.state().appliedIndex();
-        if (dependencies.state().isCorrupt() || dependencies.state().awaitsInstall())
-            feed(new Event.StoreLost(appliedIndex));
-        else if (raft().isStoreLost()) {
-            applier.tell(new Applier.Apply(List.of())); // it may still hold entries
-            feed(new Event.StoreRecovered());
-        }
+    private void onStoreRecovered() {
+        if (raft().isStoreLost()) feed(new Event.StoreRecovered());
     }
 
     // ---- time
@@ -291,7 +287,7 @@ final class RaftDriver {
     /** Advances the time of the core and of the requests. Returns false for a tick that follows the last one too closely. */
     boolean tick() {
         if (!tickCoalescer.acceptTick()) return false;
-        reportLostStore();
+
         compactor.recordLogBytes(raft().logBytes());
         batcher().tick();
         int ticks = 1 + tickAdvance.ticksToSkip(status(), raft().membership());

@@ -7,13 +7,13 @@ import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSender;
+import io.actd.actors.supervision.ActorFailedException;
 import io.actd.actors.supervision.Supervision;
 import io.actd.actors.wal.WalWriter;
 import io.actd.raft.Event;
 import io.actd.raft.Message;
 import io.actd.statemachine.CommandPayload;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
@@ -29,7 +29,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * <p>This initial behavior only waits for WAL recovery; {@link FollowerBehavior}, {@link CandidateBehavior} and
  * {@link LeaderBehavior} follow. Client requests are bounded before they reach the mailbox ({@code PendingResponses},
  * {@code MemberFacade}), and peer messages by their windows. Parent of the {@link WalWriter} and the {@link Applier}:
- * if any of the three fails, all stop and the process exits.
+ * if any of the three fails, all stop and the member exits.
  */
 public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
     /** The messages of the Raft node. */
@@ -87,12 +87,8 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
     /** Transfers leadership to member {@code to} (spec MT-12). The request waits in {@code PendingResponses}. */
     public record TransferLeadership(long to, long requestId) implements Shared {}
 
-    /**
-     * Asks which members are known to have the log up to {@code index}. Only a leader knows any.
-     *
-     * @param reply called on the node's thread; must not block
-     */
-    public record FindReplicas(long index, Consumer<Set<Long>> reply) implements Shared {}
+    /** Asks which members are known to have the log up to {@code index}. Only a leader knows any. */
+    public record FindReplicas(long index, ActorRef<Set<Long>> replyTo) implements Shared {}
 
     /** A peer has acknowledged snapshot chunks. */
     public record SnapshotAcknowledged(SnapshotAck ack) implements ForLeader {}
@@ -117,10 +113,8 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
         INSTANCE
     }
 
-    /** Makes the applier flush the store without waiting for the flush interval. */
-    public enum FlushStore implements Shared {
-        INSTANCE
-    }
+    /** Passes a message to the applier, which is a child of this actor. */
+    public record ToApplier(Applier.Command command) implements Shared {}
 
     enum Tick implements Command {
         INSTANCE
@@ -176,8 +170,7 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
 
     /** Fails the node if its WAL writer or its applier has failed. */
     static Behavior<Command> failWithChild(Signal signal) {
-        if (signal instanceof ChildFailed failed)
-            throw new IllegalStateException(failed.getRef().path().name() + " failed", failed.cause());
+        if (signal instanceof ChildFailed failed) throw new ActorFailedException(failed);
         return Behaviors.unhandled();
     }
 

@@ -1,8 +1,8 @@
 package io.actd.actors.supervision;
 
 import io.actd.persistence.environment.Failpoints;
-import java.time.Duration;
 import java.util.regex.Pattern;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.BehaviorInterceptor;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
@@ -11,20 +11,14 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * The supervision strategies of a member's actors. An actor may survive an exception, but an invariant violation or any
- * other {@link Error} always stops it. The guardian watches its children, so a stopped actor stops the member and the
- * process exits.
+ * other {@link Error} always stops it. The guardian watches its children, so a stopped actor stops the member.
  *
  * <p>If failpoints are armed when an actor starts, it hits the failpoint {@code actor-NAME} after each message.
  */
 public final class Supervision {
     private static final Pattern NUMERIC_SUFFIX = Pattern.compile("-\\d+$");
 
-    private static final SupervisorStrategy RESTART = SupervisorStrategy.restartWithBackoff(
-                    Duration.ofMillis(10), Duration.ofSeconds(1), 0)
-            .withMaxRestarts(8)
-            .withResetBackoffAfter(Duration.ofSeconds(10))
-            .withStashCapacity(
-                    Integer.MAX_VALUE); // the stash takes the place of the mailbox, and must not drop messages
+    // the stash takes the place of the mailbox, and must not drop messages
 
     private Supervision() {}
 
@@ -35,22 +29,30 @@ public final class Supervision {
                 : behavior;
     }
 
-    /**
-     * Restarts the actor after an exception, with a backoff that doubles from 10 ms. The ninth failure stops it, unless it has run for ten
-     * seconds in between. For actors that can rebuild their state from the applied state.
-     */
+    /** Restarts the actor after an exception, as {@code actd.supervision.restart} says. For actors that clients wait for. */
     public static <T> Behavior<T> restartOnFailure(Behavior<T> behavior, Failpoints failpoints) {
-        return supervise(behavior, failpoints, RESTART);
+        return restart(behavior, failpoints, "restart");
     }
 
-    /** Drops the failed message and continues. For actors whose messages are resent or superseded by newer ones. */
-    public static <T> Behavior<T> resumeOnFailure(Behavior<T> behavior, Failpoints failpoints) {
-        return supervise(behavior, failpoints, SupervisorStrategy.resume());
+    /** Restarts the actor after an exception, as {@code actd.supervision.slow-restart} says. For actors that work in the background. */
+    public static <T> Behavior<T> restartSlowly(Behavior<T> behavior, Failpoints failpoints) {
+        return restart(behavior, failpoints, "slow-restart");
     }
 
-    /** Applies the strategy after any exception. */
-    public static <T> Behavior<T> supervise(Behavior<T> behavior, Failpoints failpoints, SupervisorStrategy strategy) {
-        return Behaviors.supervise(stopOnFailure(behavior, failpoints)).onFailure(Exception.class, strategy);
+    private static <T> Behavior<T> restart(Behavior<T> behavior, Failpoints failpoints, String strategy) {
+        return Behaviors.setup(context -> Behaviors.supervise(stopOnFailure(behavior, failpoints))
+                .onFailure(Exception.class, strategy(context.getSystem(), strategy)));
+    }
+
+    /** Returns the strategy with this name below {@code actd.supervision} in the configuration. */
+    public static SupervisorStrategy strategy(ActorSystem<?> system, String name) {
+        var config = system.settings().config().getConfig("actd.supervision." + name);
+        // The stash takes the place of the mailbox, and must not drop messages.
+        return SupervisorStrategy.restartWithBackoff(
+                        config.getDuration("min-backoff"), config.getDuration("max-backoff"), 0)
+                .withMaxRestarts(config.getInt("max-restarts"))
+                .withResetBackoffAfter(config.getDuration("reset-after"))
+                .withStashCapacity(Integer.MAX_VALUE);
     }
 
     private static final class FailpointInterceptor<T> extends BehaviorInterceptor<T, T> {

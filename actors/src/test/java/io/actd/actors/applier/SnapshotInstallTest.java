@@ -105,7 +105,7 @@ class SnapshotInstallTest {
                         environment,
                         MemberMetrics.NONE,
                         event -> {},
-                        () -> {}),
+                        fault -> {}),
                 owner.ref()));
     }
 

@@ -1,11 +1,9 @@
 package io.actd.actors.cluster;
 
-import static io.actd.actors.cluster.TestMember.awaitResult;
 import static io.actd.actors.cluster.TestMember.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.actors.member.ExitReason;
 import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.protocol.ServerVersion;
 import java.nio.file.Path;
@@ -53,33 +51,7 @@ class ActorFailureTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"watch-hub", "lessor", "forwarder", "publisher", "store-repairer"})
-    @Tag("slow")
-    void restartableActorKeepsThrowing_memberExitsAfterTheLimit(String actor) {
-        try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
-            var member = cluster.member(1);
-            var now = new AtomicBoolean();
-            member.failpoints.arm("actor-" + actor, name -> {
-                if (now.get()) throw new FailpointSchedule.FailpointException(name);
-            });
-            cluster.all().forEach(TestMember::start);
-            var api = member.api();
-            now.set(true);
-            TestCluster.await("the exit", () -> {
-                awaitResult(cluster.member(2).put("k", "v"));
-                api.keepAlive(7, outcome -> {});
-                api.leases(outcome -> {});
-                api.state().store().damage().setAbandoned(null); // wakes the repairer
-                return api.failure() != null;
-            });
-            var reason = reasons(api.failure());
-            assertTrue(reason.contains("failpoint actor-" + actor + " reached"), reason);
-            member.awaitExit();
-        }
-    }
-
-    /** A network actor loses the current message, and the Raft core resends it. */
+    /** A network actor loses its connections, and the Raft core resends what was lost. */
     @ParameterizedTest
     @ValueSource(strings = {"peer", "reachability-monitor"})
     @Tag("slow")
@@ -126,8 +98,8 @@ class ActorFailureTest {
             now.set(true);
             cluster.member(2).put("k", "meanwhile"); // gives all members work; the failing member may be the leader
             api.keepAlive(7, outcome -> {}); // and the forwarder, which has no part in a Put
-            assertEquals(ExitReason.FAILED, awaitResult(api.whenExited().toCompletableFuture()));
-            var reason = reasons(Objects.requireNonNull(api.failure()));
+
+            var reason = reasons(Objects.requireNonNull(member.exitCause()));
             assertTrue(reason.contains("failpoint actor-" + actor + " reached"), reason);
             member.awaitExit();
             TestCluster.await("the others", () -> cluster.leader() != member);

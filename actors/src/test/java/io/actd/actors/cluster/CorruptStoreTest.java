@@ -379,7 +379,7 @@ class CorruptStoreTest {
 
     private static void flush(TestMember member) {
         var flushed = new CompletableFuture<Boolean>();
-        member.api().afterFlush(() -> flushed.complete(true));
+        member.api().afterFlush().thenRun(() -> flushed.complete(true));
         awaitResult(flushed);
     }
 

@@ -51,7 +51,7 @@ class DiskShortageTest {
 
     private static void awaitShortage(TestMember member, String reason) {
         await(reason, () -> {
-            var shortage = member.api().shortage();
+            var shortage = member.api().serviceStatus().shortage();
             return shortage != null && shortage.reason().startsWith(reason);
         });
     }

@@ -5,12 +5,14 @@ import static io.actd.actors.cluster.TestMember.awaitResult;
 import static io.actd.actors.cluster.TestMember.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.MemberEvent;
-import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.MemberRemovedException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
@@ -67,8 +69,7 @@ class MembershipChangeTest {
             cluster.assertAllEqual();
 
             ok(follower.change(new MemberChange.Remove(4)));
-            assertEquals(
-                    ExitReason.REMOVED, awaitResult(joined.api().whenExited().toCompletableFuture()));
+            assertInstanceOf(MemberRemovedException.class, joined.exitCause());
             joined.awaitExit();
             follower.awaitEvents(3, MemberEvent.ConfChangeApplied.class);
             assertRejected(EtcdError.MEMBER_NOT_FOUND, follower.change(new MemberChange.Remove(4)));
@@ -175,8 +176,7 @@ class MembershipChangeTest {
             var leader = cluster.leader();
             var others = cluster.without(leader);
             ok(leader.change(new MemberChange.Remove(leader.id)));
-            assertEquals(
-                    ExitReason.REMOVED, awaitResult(leader.api().whenExited().toCompletableFuture()));
+            assertInstanceOf(MemberRemovedException.class, leader.exitCause());
             var next = cluster.leaderAmong(others);
             ok(next.put("k", "v"));
             assertEquals(2, next.api().state().members().all().size());
@@ -226,8 +226,7 @@ class MembershipChangeTest {
             var others = cluster.without(leader);
             leader.stop();
             cluster.network.close(leader.id);
-            assertEquals(
-                    ExitReason.STOPPED, awaitResult(leader.api().whenExited().toCompletableFuture()));
+            assertNull(leader.exitCause());
             var next = cluster.leaderAmong(others);
             assertEquals(next.id, leader.api().status().leader(), "it saw the other lead before it exited");
         }

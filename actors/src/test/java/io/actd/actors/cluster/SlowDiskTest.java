@@ -73,12 +73,14 @@ class SlowDiskTest {
         var state = follower.api().state();
         ok(follower.put("k", "v"));
         var flushed = new CompletableFuture<Boolean>();
-        follower.api().afterFlush(() -> flushed.complete(true));
+        follower.api().afterFlush().thenRun(() -> flushed.complete(true));
         ok(follower.put("k", "w"));
         ok(follower.propose(
                 request -> request.setCompaction(CompactionRequest.newBuilder().setRevision(3))));
         var records = new CompletableFuture<Long>();
-        follower.api().afterCompaction(() -> records.complete(state.store().recordCount()));
+        follower.api()
+                .afterCompaction()
+                .thenRun(() -> records.complete(state.store().recordCount()));
         follower.write(100);
         assertFalse(flushed.isDone());
         assertTrue(flushedIndex(follower) <= state.persistedIndex());
@@ -100,7 +102,7 @@ class SlowDiskTest {
                     .setIgnoreValue(true);
         }
         var flushed = new CompletableFuture<Boolean>();
-        follower.api().afterFlush(() -> flushed.complete(true));
+        follower.api().afterFlush().thenRun(() -> flushed.complete(true));
         awaitResult(flushed);
         var store = hang(follower, "wal-before-write").api().state().store();
         long start = store.revision();

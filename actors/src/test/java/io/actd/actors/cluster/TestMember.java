@@ -22,6 +22,7 @@ import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberExtensions;
+import io.actd.actors.member.MemberReports;
 import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.NoTls;
 import io.actd.actors.peer.PeerNetwork;
@@ -112,8 +113,7 @@ public final class TestMember {
 
     private @Nullable TcpNetwork sockets;
     private final Config systemConfig;
-    private CompletableFuture<MemberApi> opened = new CompletableFuture<>();
-    private CompletableFuture<MemberApi> ready = new CompletableFuture<>();
+    private MemberReports reports = new MemberReports();
     private @Nullable ActorSystem<Member.Command> system;
 
     TestMember(MemberConfig config, PeerNetwork network, Clock clock) {
@@ -136,8 +136,7 @@ public final class TestMember {
     // ---- lifecycle
 
     void start() {
-        opened = new CompletableFuture<>();
-        ready = new CompletableFuture<>();
+        reports = new MemberReports();
         if (network == null)
             sockets = new TcpNetwork(metrics, environment(), new NoTls(), PekkoCluster.NONE, urls -> {});
         var peers = Objects.requireNonNullElse(network, sockets);
@@ -148,7 +147,7 @@ public final class TestMember {
                 metrics,
                 extensions);
         system = ActorSystem.create(
-                Member.create(config, parts, opened::complete, ready), "actd", BootstrapSetup.create(systemConfig));
+                Member.create(config, parts, null, reports), "actd", BootstrapSetup.create(systemConfig));
         try {
             if (sockets != null) sockets.listen(config.self().getPeerURLsList(), request -> new CompletableFuture<>());
         } catch (IOException e) {
@@ -170,26 +169,26 @@ public final class TestMember {
     }
 
     public MemberApi api() {
-        return awaitResult(ready);
+        return awaitResult(reports.ready);
     }
 
     /** True if its store is corrupt. Also works while it serves no clients yet. */
     boolean isCorrupt() {
-        var api = opened.getNow(null);
+        var api = reports.opened.getNow(null);
         return api != null && api.state().isCorrupt();
     }
 
     CompletableFuture<MemberApi> ready() {
-        return ready;
+        return reports.ready;
     }
 
     boolean isReady() {
-        return ready.isDone() && !ready.isCompletedExceptionally();
+        return reports.ready.isDone() && !reports.ready.isCompletedExceptionally();
     }
 
     /** Its response to a process that asks for the cluster's membership. */
     ClusterInfoResponse describe() {
-        var member = opened.getNow(null);
+        var member = reports.opened.getNow(null);
         return member == null
                 ? ClusterInfoResponse.getDefaultInstance()
                 : ClusterInfoService.describe(member, isReady(), ClusterInfoRequest.getDefaultInstance())
@@ -199,7 +198,7 @@ public final class TestMember {
     /** True if it is running and was not rejected by the cluster. */
     boolean isUp() {
         return system != null
-                && !ready.isCompletedExceptionally()
+                && !reports.ready.isCompletedExceptionally()
                 && !system.getWhenTerminated().toCompletableFuture().isDone();
     }
 
@@ -209,10 +208,15 @@ public final class TestMember {
     }
 
     /** Asks it to stop. The future completes when its files are closed. */
-    CompletableFuture<Done> stopLater() {
-        return AskPattern.<Member.Command, Done>ask(
-                        system(), Member.Stop::new, Duration.ofSeconds(SECONDS), system().scheduler())
-                .toCompletableFuture();
+    CompletableFuture<Member.Exited> stopLater() {
+        system().tell(new Member.Stop());
+        return reports.exited;
+    }
+
+    /** Waits until it has exited. Returns null if it was told to stop. */
+    @Nullable
+    Throwable exitCause() {
+        return awaitResult(reports.exited).cause();
     }
 
     /** Completes when it has tried to transfer its leadership. */

@@ -6,8 +6,8 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.api.ServiceStatus;
 import io.actd.actors.api.TransferReason;
-import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.watch.WatchHub;
@@ -49,6 +49,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -282,8 +283,8 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<ExitReason> whenExited() {
-        return new CompletableFuture<>();
+    public ServiceStatus serviceStatus() {
+        return ServiceStatus.INITIAL.asCaughtUp().withPhase(ServiceStatus.Phase.SERVING);
     }
 
     @Override
@@ -294,11 +295,6 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     @Override
     public RaftStatus status() {
         return status;
-    }
-
-    @Override
-    public @Nullable Throwable failure() {
-        return null;
     }
 
     @Override
@@ -352,13 +348,13 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public void afterFlush(Runnable whenDone) {
-        whenDone.run();
+    public CompletionStage<Done> afterFlush() {
+        return CompletableFuture.completedStage(Done.getInstance());
     }
 
     @Override
-    public void afterCompaction(Runnable whenDone) {
-        whenDone.run();
+    public CompletionStage<Done> afterCompaction() {
+        return CompletableFuture.completedStage(Done.getInstance());
     }
 
     @Override

@@ -93,7 +93,7 @@ class ReachabilityMonitorTest {
 
     @Test
     void twoPekkoClusters_allJoinThatOfTheLeader() {
-        three.cluster.start();
+
         TcpMember.introduceAll(three);
         TcpMember.introduceAll(one, two);
         awaitCluster(one, two);

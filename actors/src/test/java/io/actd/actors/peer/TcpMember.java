@@ -81,9 +81,8 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
         this.self = new PeerIdentity(clusterId, memberId);
         this.url = url;
         this.withCluster = withCluster;
-        cluster = withCluster
-                ? new PekkoCluster(url, () -> createClusterSystem(memberId, url), Clock.system())
-                : PekkoCluster.NONE;
+        cluster =
+                withCluster ? new PekkoCluster(url, () -> createClusterSystem(memberId, url), true) : PekkoCluster.NONE;
         network = new TcpNetwork(this, environment, new NoTls(), cluster, otherIncarnations::add);
         var opened = new CompletableFuture<PeerTransport>();
         system = ActorSystem.create(

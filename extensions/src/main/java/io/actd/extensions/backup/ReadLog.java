@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.pekko.Done;
 
 /**
  * Returns a page of the entries that this member has applied, for a continuous backup. If the request tells the age of the backup, the
@@ -43,8 +42,7 @@ public record ReadLog(ReadLogRequest request, Supplier<AppliedLog> log, Consumer
                 .build();
         if (applied <= member.state().persistedIndex()) return CompletableFuture.completedFuture(read.get());
         // The last applied entries are not in the WAL yet. They are after a flush, which waits for the WAL.
-        var flushed = new CompletableFuture<Done>();
-        member.afterFlush(() -> flushed.complete(Done.getInstance()));
+        var flushed = member.afterFlush();
         return flushed.thenApplyAsync(
                 done -> {
                     EtcdError.STORE_CORRUPT.throwIf(member.state().isCorrupt());

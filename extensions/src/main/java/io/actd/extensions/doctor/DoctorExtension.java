@@ -20,7 +20,9 @@ public final class DoctorExtension implements Extension {
         var servicePrefix = flags.isDeclared("service-prefix") ? flags.text("service-prefix") : "/services/";
         var noRequest = ClusterStatusRequest.getDefaultInstance();
         var status = new ClusterStatus(
-                noRequest, servicePrefix, () -> opened.join().caughtUp().getAsBoolean());
+                noRequest,
+                servicePrefix,
+                () -> opened.join().api().serviceStatus().caughtUp());
 
         setup.addMethod(RpcMethod.of(ExtensionGrpc.getClusterStatusMethod(), request -> status)
                 .at("/v3/actd/status"));

@@ -139,9 +139,8 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
         inRound = true;
         var current = tracker;
         long index = current.sampleCommitIndex();
-        member.statuses()
-                .thenAccept(statuses -> member.findReplicas(
-                        index, replicated -> self.tell(new Polled(current, managed, statuses, index, replicated))));
+        member.statuses().thenAccept(statuses -> member.findReplicas(index)
+                .thenAccept(replicated -> self.tell(new Polled(current, managed, statuses, index, replicated))));
     }
 
     private void onPolled(Polled polled) {

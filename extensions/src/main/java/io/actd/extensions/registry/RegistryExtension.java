@@ -36,19 +36,20 @@ public final class RegistryExtension implements Extension {
         });
         var networks = checkNetworks(setup.flags());
         if (networks.isEmpty()) return;
-        setup.onServing(member -> HealthChecker.start(
-                LocalClient.of(member, setup),
-                setup.flags().text("service-prefix"),
-                networks,
-                setup.environment(),
-                setup.metrics()));
+        setup.onServing(member -> member.api()
+                .watch(HealthChecker.start(
+                        LocalClient.of(member, setup),
+                        setup.flags().text("service-prefix"),
+                        networks,
+                        setup.environment(),
+                        setup.metrics())));
     }
 
     private static void startDns(DnsSettings settings, OpenedMember member, MemberSetup setup) throws IOException {
         var api = member.api();
         // Until the member has caught up, its store may lag. That is better than no answer only if there is no leader.
         BooleanSupplier serving = () -> api.serviceError() == null
-                && (member.caughtUp().getAsBoolean()
+                && (api.serviceStatus().caughtUp()
                         || (member.restarted() && !api.status().hasLeader()));
         var dns = new DnsServer(
                 settings,

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.protobuf.Message;
+import io.actd.actors.api.ServiceStatus.StoreFault;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmType;
@@ -23,6 +24,7 @@ import io.actd.requests.maintenance.HealthRead;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -62,7 +64,7 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         ready.put(
                 "non_learner",
                 () -> completedFuture(processor.info().isManualLearner() ? "not supported for learner" : ""));
-        ready.put(MEMBERSHIP, () -> completedFuture(processor.info().notReadyReason()));
+        ready.put(MEMBERSHIP, () -> completedFuture(processor.info().service().notReadyReason()));
         return concat(
                 path("health", () -> serve(this::health)),
                 probe("livez", Map.of("serializable_read", () -> read(true))),
@@ -84,14 +86,15 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
 
     private CompletionStage<String> firstFailure(List<String> excluded, boolean serializable) {
         var info = processor.info();
-        if (info.isCorrupt()) return completedFuture("ALARM " + AlarmType.CORRUPT);
+        if (info.service().storeFault() == StoreFault.CORRUPT) return completedFuture("ALARM " + AlarmType.CORRUPT);
         for (var active : info.alarms()) {
             var type = active.getAlarm();
             if (type == AlarmType.UNRECOGNIZED) return completedFuture("ALARM UNKNOWN");
             if (!excluded.contains(type.name())) return completedFuture("ALARM " + type.name());
         }
         if (!serializable && !info.hasLeader()) return completedFuture("RAFT NO LEADER");
-        if (!serializable && info.shortage() != null) return completedFuture(EtcdError.MEMBER_NO_SPACE.text());
+        if (!serializable && info.service().shortage() != null)
+            return completedFuture(EtcdError.MEMBER_NO_SPACE.text());
         return read(serializable).thenApply(error -> {
             if (!error.isEmpty()) return "RANGE ERROR:" + error;
             return serializable || serving.getAsBoolean() ? "" : NOT_SERVING;
@@ -136,7 +139,7 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         results.forEach((name, result) -> errors.put(name, result.join()));
         errors.forEach((name, error) -> metrics.recordProbe(type, name, error.isEmpty()));
         if (!path.endsWith(MEMBERSHIP)) errors.remove(MEMBERSHIP, "");
-        var shortage = processor.info().shortage();
+        var shortage = processor.info().service().shortage();
         if (type.equals("readyz") && !serving.getAsBoolean()) errors.put("client_listeners", NOT_SERVING);
         if (type.equals("readyz") && shortage != null) errors.put("space", shortage.reason());
         var lines = new StringBuilder();
@@ -154,15 +157,17 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
 
     private String corruption() {
         var info = processor.info();
-        if (info.isCorrupt()) return EtcdError.STORE_CORRUPT.text();
+        if (info.service().storeFault() == StoreFault.CORRUPT) return EtcdError.STORE_CORRUPT.text();
         boolean corrupt = info.alarms().stream().anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
         return corrupt ? "alarm activated: CORRUPT" : "";
     }
 
-    /** A member that is installing a snapshot is alive, but not ready. */
+    /** A member that awaits a store is alive, but not ready. */
     private CompletableFuture<String> read(boolean serializable) {
-        if (processor.info().awaitsInstall())
-            return completedFuture(serializable ? "" : EtcdError.INSTALLING_SNAPSHOT.text());
+        var service = processor.info().service();
+        if (service.storeFault() != null)
+            return completedFuture(
+                    serializable ? "" : Objects.requireNonNull(service.error()).text());
         return processor
                 .call(new HealthRead(serializable), 0, Message.class)
                 .handle((response, failure) ->

@@ -11,6 +11,7 @@ import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -106,7 +107,7 @@ public record InitialCluster(Map<String, List<Url>> urlsByName) {
     }
 
     /** Returns the input of the start protocol, without checking the flags. All initial members compute the same IDs (spec OP-38). */
-    public static StartFlags startFlags(NodeConfig config) {
+    public static StartFlags startFlags(NodeConfig config, boolean isWarm) {
         var bootstrap = config.bootstrap();
         MembershipMode mode = bootstrap.autoJoin().isPresent()
                 ? bootstrap.autoJoin().get()
@@ -120,7 +121,7 @@ public record InitialCluster(Map<String, List<Url>> urlsByName) {
                 bootstrap.token(),
                 Url.texts(config.urls().advertisedPeers()),
                 config.member().electionTimeout(),
-                config.flags().duration("warm-up-duration"),
+                isWarm ? Duration.ZERO : config.flags().duration("warm-up-duration"),
                 bootstrap.replaceLostDisks(),
                 bootstrap.forceNew(),
                 mode);

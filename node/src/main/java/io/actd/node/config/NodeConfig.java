@@ -1,6 +1,5 @@
 package io.actd.node.config;
 
-import io.actd.actors.bootstrap.StartProtocol;
 import io.actd.actors.member.MemberConfig;
 import io.actd.extensions.AutoJoin;
 import io.actd.extensions.Extension;
@@ -26,7 +25,7 @@ import java.util.Optional;
 /**
  * The configuration of a member, built from flags that {@link ConfigValidator} has accepted.
  *
- * @param member the settings of Raft and the store, without the IDs, which {@link #restarted} or {@link #accepted} adds
+ * @param member the settings of Raft and the store, without the IDs, which {@link #restarted} or the start protocol adds
  * @param flags the values that the extensions and the tracer read
  * @param backend the storage engine; if empty, the engine that created the store, or the best available one for a new store
  */
@@ -103,6 +102,19 @@ public record NodeConfig(
         return with(members, true);
     }
 
+    /** Returns a copy for later starts in the same process, which must not force a new cluster again. */
+    public NodeConfig withoutForceNew() {
+        var updated = new Bootstrap(
+                bootstrap.initialCluster(),
+                bootstrap.token(),
+                bootstrap.existing(),
+                false,
+                bootstrap.replaceLostDisks(),
+                bootstrap.discovery(),
+                bootstrap.autoJoin());
+        return new NodeConfig(name, urls, updated, member, backend, security, observability, flags);
+    }
+
     private NodeConfig with(Map<String, List<Url>> initialMembers, boolean existing) {
         var updated = new Bootstrap(
                 initialMembers,
@@ -121,9 +133,9 @@ public record NodeConfig(
         return member.withIdentity(self(memberId), clusterId, start, List.of());
     }
 
-    /** Returns the settings of a member that has just bootstrapped or joined a cluster. */
-    public MemberConfig accepted(StartProtocol.StartMember as) {
-        return member.withIdentity(self(as.memberId()), as.clusterId(), as.start(), as.members());
+    /** Returns the settings of a member without a WAL, to which the start protocol adds the IDs. */
+    public MemberConfig withoutIds() {
+        return restarted(0, 0);
     }
 
     private Member self(long memberId) {

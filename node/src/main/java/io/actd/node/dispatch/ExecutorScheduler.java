@@ -45,6 +45,7 @@ public final class ExecutorScheduler extends AbstractScheduler implements Closea
             throw new IllegalStateException("the scheduler is closed");
         });
         executor.setRemoveOnCancelPolicy(true);
+        executor.prestartCoreThread(); // in a system that is not daemonic, this thread keeps the JVM running
         ActorSystems.onCreated(this);
     }
 

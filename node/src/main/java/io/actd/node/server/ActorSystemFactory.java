@@ -46,10 +46,13 @@ record ActorSystemFactory(
 
     /** Returns the member's Pekko Cluster, which has not started. */
     PekkoCluster cluster() {
-        if (host.scratchMemory().isPresent()) return new PekkoCluster("", null, host.clock());
+        if (host.scratchMemory().isPresent()) return PekkoCluster.NONE;
         var urls = arteryUrls();
         boolean onlyTls = config.urls().peers().stream().allMatch(Url::secure);
-        return new PekkoCluster(PeerConfig.arteryUrl(urls, onlyTls), () -> clusterSystem(urls, onlyTls), host.clock());
+        return new PekkoCluster(
+                PeerConfig.arteryUrl(urls, onlyTls),
+                () -> clusterSystem(urls, onlyTls),
+                !config.urls().management().isEmpty());
     }
 
     /**
@@ -75,22 +78,33 @@ record ActorSystemFactory(
                 tls.secret().isRequired() ? PeerConfig.withSecret().withFallback(peers) : peers);
     }
 
+    /** Creates the small system in which a process that has none of its own runs the {@link NodeSupervisor}. */
+    static <T> ActorSystem<T> forSupervisor(Behavior<T> guardian, HostProcess host) {
+        var settings = host.overrides()
+                .withOnlyPath("actd")
+                .withFallback(ConfigFactory.parseResources(ActorSystemFactory.class, "supervisor.conf"));
+        return ActorSystems.create(guardian, SYSTEM_NAME + "-supervisor", bootstrap(settings, host));
+    }
+
     /** @param peers from {@link PeerConfig} */
     <T> ActorSystem<T> create(Behavior<T> guardian, Config peers) {
         return ActorSystems.create(guardian, SYSTEM_NAME, setup(peers));
     }
 
-    private ActorSystemSetup setup(Config peers) {
+    private static ActorSystemSetup bootstrap(Config overrides, HostProcess host) {
         var classes = host.classLoader().orElseGet(ActorSystemFactory.class::getClassLoader);
         // With a class loader other than Pekko's, every reference.conf would be parsed twice.
-        var settings = host.overrides()
-                .withFallback(peers)
+        var settings = overrides
                 .withFallback(ConfigFactory.parseResources(ActorSystemFactory.class, "actd.conf"))
                 .withFallback(ConfigFactory.defaultReference(classes))
                 .resolve();
-        var setup = ActorSystemSetup.create(
+        return ActorSystemSetup.create(
                 BootstrapSetup.create(Optional.of(classes), Optional.of(settings), Optional.empty()));
-        setup = setup.withSetup(SSLEngineProviderSetup.create(system -> tls.forArtery()));
+    }
+
+    private ActorSystemSetup setup(Config peers) {
+        var setup = bootstrap(host.overrides().withFallback(peers), host)
+                .withSetup(SSLEngineProviderSetup.create(system -> tls.forArtery()));
         return config.urls().management().isEmpty()
                 ? setup
                 : setup.withSetup(ReadinessCheckSetup.create(system -> List.of(readiness)));

@@ -49,18 +49,18 @@ final class DataDir {
     private DataDir() {}
 
     /**
-     * Reserves an existing directory for one member of this process, until that member shuts down. File locks cannot do
+     * Reserves an existing directory for one member of this process, until the result is run. File locks cannot do
      * that: a second member that merely opens and closes a file would release the process's lock on it (POSIX
      * {@code fcntl}).
      */
-    static void claim(Path dataDir, ShutdownThread shutdownThread) throws StartupException {
+    static Runnable claim(Path dataDir) throws StartupException {
         try {
             var real = dataDir.toRealPath();
             if (!CLAIMED.add(real)) {
                 throw new StartupException(
                         "data directory \"" + dataDir + "\" is locked by another member in this process");
             }
-            shutdownThread.onClose(() -> CLAIMED.remove(real));
+            return () -> CLAIMED.remove(real);
         } catch (IOException e) {
             throw new StartupException("cannot access data directory \"" + dataDir + "\": " + reason(e), e);
         }

@@ -1,5 +1,7 @@
 package io.actd.node.server;
 
+import io.actd.actors.api.ServiceStatus;
+import io.actd.actors.api.ServiceStatus.Phase;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PekkoCluster;
 import io.actd.extensions.NodeStatus;
@@ -33,9 +35,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -56,14 +55,12 @@ final class Listeners {
     /** The metrics ports get the memory budgets of a heap of this size. */
     private static final long METRICS_HEAP_BYTES = 32 << 20;
 
-    /** A member that has been without a leader for this many election timeouts opens its client ports for the status. */
-    private static final int LEADERLESS_ELECTION_TIMEOUTS = 3;
-
     private final ActorSystem<?> system;
     private final NodeConfig config;
     private final NodeMetrics metrics;
     private final Security security;
     private final ApiConfig apiConfig;
+    private final Supplier<ServiceStatus> status;
     private final List<String> clientUrls = new CopyOnWriteArrayList<>();
     private final List<String> httpUrls = new CopyOnWriteArrayList<>();
     private final List<ClientPort> clientPorts = new CopyOnWriteArrayList<>();
@@ -72,14 +69,15 @@ final class Listeners {
     private volatile @Nullable HttpEndpoints endpoints;
 
     private volatile boolean clientsOpen;
-    private volatile boolean closing;
 
     Listeners(
             ActorSystem<?> system,
             NodeConfig config,
             NodeMetrics metrics,
             Security security,
-            ApiExtensions extensions) {
+            ApiExtensions extensions,
+            Supplier<ServiceStatus> status) {
+        this.status = status;
         this.system = system;
         this.config = config;
         this.metrics = metrics;
@@ -105,10 +103,10 @@ final class Listeners {
                 port -> stops.add(() -> port.stop(GRACE_PERIOD)));
     }
 
-    /** Opens the ports of Pekko Management, if any. They show Pekko Cluster, so this starts it. */
+    /** Opens the ports of Pekko Management, if any.  */
     void openManagement(PekkoCluster cluster) throws StartupException {
         for (var url : config.urls().management()) {
-            cluster.start();
+
             var server = Http.get(system).newServerAt(url.host(), url.portNumber());
             try {
                 var binding = server.bind(ManagementRoutes.of(system, cluster))
@@ -137,8 +135,8 @@ final class Listeners {
     }
 
     /** True from the moment the last client port is open until a shutdown begins. */
-    boolean isServing() {
-        return clientsOpen && !closing;
+    private boolean isServing() {
+        return clientsOpen && status.get().phase() != Phase.STOPPING;
     }
 
     /** The result of {@code /readyz}, for Pekko Management's {@code /ready}. */
@@ -153,38 +151,14 @@ final class Listeners {
         return new ApiServer(system, processor, apiConfig, metrics.api(), this::isServing);
     }
 
-    /**
-     * Blocks until {@code ready} completes, or until the member has been without a leader for so long that an operator may have to
-     * act. In the second case it opens the client ports, but only for the status of the cluster. If it cannot, it fails {@code ready}.
-     */
-    void serveStatusWithoutLeader(ApiServer api, MemberApi member, CompletableFuture<?> ready) {
-        var heartbeat = config.member().heartbeat();
-        var limit = config.member().electionTimeout().multipliedBy(LEADERLESS_ELECTION_TIMEOUTS);
-        var done = ready.handle((result, failure) -> true);
-        for (var leaderless = Duration.ZERO; leaderless.compareTo(limit) < 0; ) {
-            try {
-                done.get(heartbeat.toNanos(), TimeUnit.NANOSECONDS);
-                return;
-            } catch (TimeoutException notReady) {
-                // A member that has not applied its own addition may not know the users either, and would admit
-                // anybody.
-                boolean joined = member.state().members().find(member.memberId()) != null;
-                leaderless = joined && !member.status().hasLeader() ? leaderless.plus(heartbeat) : Duration.ZERO;
-            } catch (InterruptedException | ExecutionException e) {
-                ready.completeExceptionally(new StartupException("interrupted", e));
-                return;
-            }
-        }
-        try {
-            api.statusGate().setStatusOnly(true);
-            bindClients(api);
-            log.atWarn()
-                    .addKeyValue("client-urls", clientUrls)
-                    .log("there is no leader; until there is one, the client ports serve only \"actdctl doctor\", "
-                            + "\"actdctl cluster status\" and the console's overview");
-        } catch (StartupException e) {
-            ready.completeExceptionally(e);
-        }
+    /** Opens the client ports, but only for the status of the cluster. */
+    void openStatus(ApiServer api) throws StartupException {
+        api.statusGate().setStatusOnly(true);
+        bindClients(api);
+        log.atWarn()
+                .addKeyValue("client-urls", clientUrls)
+                .log("there is no leader; until there is one, the client ports serve only \"actdctl doctor\", "
+                        + "\"actdctl cluster status\" and the console's overview");
     }
 
     private void bindClients(ApiServer api) throws StartupException {
@@ -273,12 +247,6 @@ final class Listeners {
 
     List<String> clientUrls() {
         return List.copyOf(clientUrls);
-    }
-
-    /** Fails the readiness checks from now on. Clients are still served. */
-    void reportNotReady(ApiServer api) {
-        closing = true;
-        api.announceShutdown();
     }
 
     /** Completes when the client ports are closed and their calls have finished. */

@@ -1,5 +1,7 @@
 package io.actd.node.server;
 
+import io.actd.actors.Member;
+import io.actd.actors.bootstrap.StartMode;
 import io.actd.extensions.BadValueException;
 import io.actd.extensions.Url;
 import io.actd.node.config.InitialCluster;
@@ -14,88 +16,70 @@ import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.TlsException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Decides from the data directory how a member starts: with its WAL, as a new member, or by rejoining its cluster with
- * an empty disk. Checks ports and files, then starts a {@link Node}, and tries again if the first attempt shows that the
- * member has to rejoin.
+ * an empty disk. Checks ports and files, starts one {@link NodeInstance}, and releases it again.
+ * Thread-safe; the methods block.
  */
-record NodeLauncher(Failpoints failpoints, HostProcess host) {
+final class NodeLauncher {
     private static final Logger log = LoggerFactory.getLogger(NodeLauncher.class);
 
-    /** See {@link Node#start}. */
-    Node launch(NodeConfig config) throws StartupException {
-        var existing = supersededMarker(config);
-        if (existing.isPresent()) {
-            var joining = rejoinConfig(config, new SystemDisk(), existing.get());
-            if (config.bootstrap().autoJoin().isEmpty()) return attempt(joining, new StartMode.Rejoin(List.of()));
-            var urls = existing.get().peerUrls().values().stream()
-                    .flatMap(List::stream)
-                    .toList();
-            return rejoin(config, new RejoinException("its cluster was a duplicate", urls));
-        }
-        try {
-            return attempt(config, new StartMode.First());
-        } catch (StartupException e) {
-            if (supersededMarker(config).isPresent()) return launch(config);
-            if (e.getCause() instanceof RejoinException cause) return rejoin(config, cause);
-            if (!e.isLogRollback()) throw e;
-            if (config.bootstrap().forceNew() || !hasPeers(config)) throw e.withRestoreAdvice();
-            if (!config.bootstrap().replaceLostDisks()) {
-                throw new StartupException(
-                        e.getMessage() + "; its peers have the data: move " + config.dataDir()
-                                + " aside and start this member again",
-                        e);
-            }
-            log.atWarn()
-                    .addKeyValue("reason", e.getMessage())
-                    .log("this member's disk has lost data; rejoining the cluster with an empty disk");
-            return config.bootstrap().autoJoin().isPresent()
-                    ? rejoin(config, new RejoinException("its disk has lost data", List.of()))
-                    : attempt(config, new StartMode.Rejoin(List.of()));
-        }
+    private final Failpoints failpoints;
+    private final HostProcess host;
+    private final boolean isWarm;
+    private final Consumer<Member.Report> reports;
+    private final Deque<Runnable> cleanups = new ArrayDeque<>();
+    private @Nullable NodeInstance instance;
+    private boolean closed;
+
+    /** @param isWarm whether a member has served in this process, so that it needs no warm-up */
+    NodeLauncher(Failpoints failpoints, HostProcess host, boolean isWarm, Consumer<Member.Report> reports) {
+        this.failpoints = failpoints;
+        this.host = host;
+        this.isWarm = isWarm;
+        this.reports = reports;
     }
 
-    /** Joins the cluster under a new member ID. If the cluster no longer accepts this name, the process exits as a removed member does. */
-    Node rejoin(NodeConfig config, RejoinException cause) throws StartupException {
-        // A duplicate may have been detected while the removed member stopped. Its clients' writes must not be set
-        // aside.
-        var existing = supersededMarker(config);
-        if (existing.isPresent()) rejoinConfig(config, new SystemDisk(), existing.get());
-        log.atWarn().addKeyValue("reason", cause.getMessage()).log("rejoining the cluster under a new member ID");
+    /**
+     * Starts the member, unless {@link #close} was called. With a discovery service it waits for all members, or until it is interrupted.
+     *
+     * @param wanted if it is a first start and there is a WAL, the member restarts instead
+     */
+    synchronized void launch(NodeConfig config, StartMode wanted) throws StartupException {
+        if (closed) return;
         try {
-            return attempt(config, new StartMode.Rejoin(cause.knownUrls()));
-        } catch (StartupException e) {
-            if (e.getCause() instanceof RejoinException again) return rejoin(config, again);
-            if (e.isRemoval()) host.onExit(NodeExit.REMOVED, String.valueOf(e.getMessage()));
-            throw e;
-        }
-    }
-
-    /** Starts a node, or releases everything and throws. If the wanted mode is a first start and there is a WAL, it restarts instead. */
-    private Node attempt(NodeConfig config, StartMode wanted) throws StartupException {
-        var shutdownThread = new ShutdownThread();
-        try {
-            return attempt(config, wanted, shutdownThread);
+            var existing = supersededMarker(config);
+            if (existing.isPresent()) joinExisting(config, existing.get());
+            else start(config, wanted);
         } catch (ConfigException | DiscoveryException | TlsException e) {
-            shutdownThread.close().join();
             throw new StartupException(String.valueOf(e.getMessage()), e);
-        } catch (Throwable failure) {
-            shutdownThread.close().join();
-            throw failure;
         }
     }
 
-    private Node attempt(NodeConfig given, StartMode wanted, ShutdownThread shutdownThread)
+    private void joinExisting(NodeConfig config, MarkerFile.Members existing)
+            throws StartupException, ConfigException, DiscoveryException, TlsException {
+        var joining = rejoinConfig(config, new SystemDisk(), existing);
+        var urls = existing.peerUrls().values().stream().flatMap(List::stream).toList();
+        if (config.bootstrap().autoJoin().isPresent()) start(config, new StartMode.Rejoin(urls));
+        else start(joining, new StartMode.Rejoin(List.of()));
+    }
+
+    private void start(NodeConfig given, StartMode wanted)
             throws StartupException, ConfigException, DiscoveryException, TlsException {
         checkPorts(given.urls());
         DataDir.prepare(given.dataDir());
-        DataDir.claim(given.dataDir(), shutdownThread);
+        cleanups.push(DataDir.claim(given.dataDir()));
         DataDir.deleteWarmUp(given);
         var environment = new Environment(host.clock(), new SystemDisk(), new SplittableRandom(), failpoints);
         new EtcdDataDirConverter(given, environment).prepare();
@@ -109,9 +93,40 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         // A member that has a WAL ignores the bootstrap flags (spec OP-32).
         if (wal.isEmpty() && config.bootstrap().autoJoin().isEmpty()) InitialCluster.check(config);
         var mode = wal.<StartMode>map(StartMode.Restart::new).orElse(wanted);
-        var node = new Node(config, security, failpoints, host, shutdownThread);
-        node.startUp(mode, () -> launch(given), cause -> () -> rejoin(given, cause));
-        return node;
+        instance = new NodeInstance(config, mode, security, failpoints, host, cleanups::push);
+        instance.start(InitialCluster.startFlags(config, isWarm), reports);
+    }
+
+    /** Returns the instance, once its member has sent a report. */
+    synchronized NodeInstance instance() {
+        return Objects.requireNonNull(instance);
+    }
+
+    /** Stops the member gracefully, and releases its ports, files and memory. Idempotent. */
+    synchronized void close() {
+        closed = true;
+        instance = null;
+        while (!cleanups.isEmpty()) {
+            try {
+                cleanups.pop().run();
+            } catch (RuntimeException | Error e) {
+                log.warn("failed to release a resource of the member", e);
+            }
+        }
+    }
+
+    /**
+     * Checks that a member whose disk has lost data may rejoin with an empty one.
+     *
+     * @throws StartupException with advice for the operator, if it may not
+     */
+    static void checkMayReplaceDisk(NodeConfig config, StartupException rollback) throws StartupException {
+        if (config.bootstrap().forceNew() || !hasPeers(config)) throw rollback.withRestoreAdvice();
+        if (config.bootstrap().replaceLostDisks()) return;
+        throw new StartupException(
+                rollback.getMessage() + "; its peers have the data: move " + config.dataDir()
+                        + " aside and start this member again",
+                rollback);
     }
 
     /**

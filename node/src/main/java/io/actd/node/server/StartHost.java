@@ -2,8 +2,6 @@ package io.actd.node.server;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.actd.actors.bootstrap.StartDriver;
-import io.actd.actors.bootstrap.StartProtocol.StartMember;
-import io.actd.actors.bootstrap.StartProtocol.Stop;
 import io.actd.actors.peer.TcpNetwork;
 import io.actd.node.config.InitialCluster;
 import io.actd.node.config.NodeConfig;
@@ -15,48 +13,30 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Connects the {@link StartDriver} of a {@link Node} to the network and to DNS, and gives it a thread. Thread-safe. */
+/** Connects the {@link StartDriver} of a {@link NodeInstance} to the network, to DNS and to the warm-up. Thread-safe. */
 final class StartHost implements StartDriver.Host {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration WARM_UP_STOP_TIMEOUT = Duration.ofSeconds(10);
-
-    /** Completes when a process without a usable WAL has become a member. */
-    final CompletableFuture<StartMember> accepted = new CompletableFuture<>();
-
-    /** Completes when the member may serve clients. */
-    final CompletableFuture<Void> serving = new CompletableFuture<>();
-
-    /** Completes when the member must restart, because it has bootstrapped a cluster that exists already. */
-    final CompletableFuture<Void> superseded = new CompletableFuture<>();
-
-    /** Completes if the protocol ends the start or stops the member, and fails if one of its tasks has failed. */
-    final CompletableFuture<Stop> stopped = new CompletableFuture<>();
-
-    /** Complete this once the peer ports are open. No task runs before. */
-    final CompletableFuture<Void> listening = new CompletableFuture<>();
 
     /** Complete this once a signal stops the member gracefully. The warm-up waits for that, so that a signal leaves none of its files. */
     final CompletableFuture<Void> stoppable = new CompletableFuture<>();
 
     private final NodeConfig config;
     private final TcpNetwork network;
-    private volatile boolean shuttingDown;
+
     private final HostProcess process;
     private final MemoryBudgets memory;
-    private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().name("actd-start").daemon().factory(), new ThreadPoolExecutor.DiscardPolicy());
+    private final Executor blocking;
 
     // Guarded by this.
     private @Nullable Thread warmUpThread;
     private boolean warmUpEnded;
 
-    StartHost(NodeConfig config, TcpNetwork network, HostProcess process, MemoryBudgets memory) {
+    StartHost(NodeConfig config, TcpNetwork network, HostProcess process, MemoryBudgets memory, Executor blocking) {
+        this.blocking = blocking;
         this.process = process;
         this.memory = memory;
         this.config = config;
@@ -64,24 +44,11 @@ final class StartHost implements StartDriver.Host {
     }
 
     @Override
-    public void schedule(Duration delay, Runnable task) {
-        Runnable guarded = () -> {
-            try {
-                listening.join();
-                task.run();
-            } catch (RuntimeException | Error e) {
-                stopped.completeExceptionally(e);
-            }
-        };
-        thread.schedule(guarded, delay.toNanos(), TimeUnit.NANOSECONDS);
-    }
-
-    @Override
     public CompletionStage<List<String>> discover() {
         var autoJoin = config.bootstrap().autoJoin();
         if (autoJoin.isEmpty()) return CompletableFuture.completedStage(InitialCluster.otherPeerUrls(config));
         return CompletableFuture.supplyAsync(
-                () -> PeerDiscovery.resolve(autoJoin.get().discoveryUrls()), Thread::startVirtualThread);
+                () -> PeerDiscovery.resolve(autoJoin.get().discoveryUrls()), blocking);
     }
 
     @Override
@@ -92,11 +59,6 @@ final class StartHost implements StartDriver.Host {
     @Override
     public void setFilesAside() {
         DataDir.setAside(config);
-    }
-
-    @Override
-    public void startMember(StartMember member) {
-        accepted.complete(member);
     }
 
     @Override
@@ -119,46 +81,15 @@ final class StartHost implements StartDriver.Host {
         }
     }
 
-    /** Returns whether a warm-up has begun, which it does only on a member that takes full part in its cluster. */
-    synchronized boolean hasBegunWarmUp() {
-        return warmUpThread != null;
-    }
-
-    /** Ends the warm-up of a member that shuts down, and keeps that member from starting to serve. */
-    void onShutdown() {
-        shuttingDown = true;
-        endWarmUp();
-    }
-
     /** Interrupts the warm-up, or prevents it. Returns its thread without waiting for it; null if there is none. */
-    private synchronized @Nullable Thread endWarmUp() {
+    synchronized @Nullable Thread endWarmUp() {
         if (!warmUpEnded && warmUpThread != null) warmUpThread.interrupt();
         warmUpEnded = true;
         return warmUpThread;
     }
 
-    @Override
-    public void serve() {
-        endWarmUp();
-        if (!shuttingDown) serving.complete(null);
-    }
-
-    @Override
-    public void onSuperseded() {
-        superseded.complete(null);
-    }
-
-    @Override
-    public void stop(Stop stop) {
-        stopped.complete(stop);
-    }
-
-    /** Fails whatever still waits for the protocol, and blocks until its current task and the warm-up have ended. */
+    /** Blocks until the warm-up has ended. */
     void close() {
-        var closed = new StartupException("the member stopped while starting");
-        List.of(listening, accepted, serving).forEach(stage -> stage.completeExceptionally(closed));
-        thread.shutdownNow();
-        thread.close();
         var warmUp = endWarmUp();
         if (warmUp != null) Uninterruptibles.joinUninterruptibly(warmUp, WARM_UP_STOP_TIMEOUT);
     }

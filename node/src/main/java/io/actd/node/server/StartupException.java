@@ -1,8 +1,8 @@
 package io.actd.node.server;
 
-import io.actd.actors.member.MemberRemovedException;
 import io.actd.raft.LogRollbackException;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +38,6 @@ public final class StartupException extends Exception {
                 this);
     }
 
-    /** Returns whether the member cannot start because it was removed for good. */
-    boolean isRemoval() {
-        return getCause() instanceof MemberRemovedException;
-    }
-
     /** Returns whether the member was told to stop before it was ready, which is no failure. */
     public boolean isStop() {
         return getCause() instanceof CancellationException;
@@ -53,11 +48,12 @@ public final class StartupException extends Exception {
     }
 
     static StartupException because(Throwable failure) {
-        return new StartupException(reason(failure), failure);
+        if (failure instanceof CompletionException && failure.getCause() != null) return because(failure.getCause());
+        return failure instanceof StartupException same ? same : new StartupException(reason(failure), failure);
     }
 
     /** Returns the failure's message, followed by the message of each cause that it does not already contain. */
-    static String reason(Throwable failure) {
+    public static String reason(Throwable failure) {
         var text = new StringBuilder(String.valueOf(failure.getMessage()));
         for (var cause = failure.getCause(); cause != null; cause = cause.getCause()) {
             var reason = cause.getMessage();

@@ -85,7 +85,7 @@ class DnsClusterTest {
             writer.put("other", "x".repeat(100_000), 0);
             for (var member : members.subList(0, 2)) {
                 var flushed = new CompletableFuture<Boolean>();
-                member.api().afterFlush(() -> flushed.complete(true));
+                member.api().afterFlush().thenRun(() -> flushed.complete(true));
                 flushed.join(); // the log is compacted up to the last flush
             }
         }

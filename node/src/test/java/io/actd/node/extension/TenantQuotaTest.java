@@ -302,7 +302,7 @@ class TenantQuotaTest {
 
     private void flush() {
         var flushed = new CompletableFuture<Boolean>();
-        server.member().afterFlush(() -> flushed.complete(true));
+        server.member().afterFlush().thenRun(() -> flushed.complete(true));
         flushed.join();
     }
 

@@ -9,9 +9,7 @@ import io.actd.requests.RpcException;
 import io.actd.statemachine.kv.Compact;
 import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.Done;
 
 /** A compaction that responds only when its records are removed (spec C-3). */
 public record PhysicalCompact(CompactionRequest request) implements Procedure, DelegatingOperation {
@@ -31,12 +29,6 @@ public record PhysicalCompact(CompactionRequest request) implements Procedure, D
         var response = call.execute(delegate(), Message.class);
         return response.handle((accepted, failure) ->
                         failure == null || RpcException.of(failure).is(EtcdError.COMPACTED))
-                .thenCompose(waits -> waits ? afterCompaction(call).thenCompose(done -> response) : response);
-    }
-
-    static CompletionStage<Done> afterCompaction(Call call) {
-        var removed = new CompletableFuture<Done>();
-        call.member().afterCompaction(() -> removed.complete(Done.getInstance()));
-        return removed;
+                .thenCompose(waits -> waits ? call.member().afterCompaction().thenCompose(done -> response) : response);
     }
 }

@@ -20,8 +20,6 @@ import io.actd.statemachine.snapshot.BoltSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +54,7 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
         var memory = call.memory(MemoryBudgets.Budget.REPLIES).reserve();
         EtcdError.TOO_MANY_REQUESTS.throwIf(!memory.tryResize(RESERVED_BYTES));
         call.releaseWhenSent(memory::close);
-        var flushed = new CompletableFuture<Done>();
-        member.afterFlush(() -> flushed.complete(Done.getInstance()));
+        var flushed = member.afterFlush();
         return PullSource.of(
                         () -> flushed.thenApplyAsync(
                                 done -> cursor(member, call.state().clock()), call.executor(Work.SCAN)),

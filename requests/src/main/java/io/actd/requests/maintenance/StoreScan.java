@@ -73,7 +73,8 @@ public interface StoreScan extends Procedure, RootOperation {
         @Override
         public CompletionStage<DefragmentResponse> execute(Call call) {
             EtcdError.TOO_MANY_REQUESTS.throwIf(RUNNING.get(call).getAndSet(true));
-            return PhysicalCompact.afterCompaction(call)
+            return call.member()
+                    .afterCompaction()
                     .thenApplyAsync(done -> reclaimSpace(call), call.member().blockingExecutor())
                     .whenComplete((response, failure) -> RUNNING.get(call).set(false));
         }

@@ -28,7 +28,6 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
-import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.stream.KillSwitch;
@@ -90,12 +89,12 @@ public final class HealthChecker {
     private final AtomicBoolean relist = new AtomicBoolean();
 
     /**
-     * Starts the actor, which runs until the member shuts down.
+     * Starts the actor, which runs checks until the member shuts down. It terminates only after repeated failures.
      *
      * @param servicePrefix the prefix of the instance keys
      * @param allowed the networks to which probes may connect
      */
-    public static void start(
+    public static ActorRef<?> start(
             LocalClient client,
             String servicePrefix,
             List<Network> allowed,
@@ -110,15 +109,16 @@ public final class HealthChecker {
         var prefix = ByteString.copyFromUtf8(servicePrefix);
         Behavior<Command> behavior = Behaviors.setup(context -> Behaviors.withTimers(
                 timers -> new HealthChecker(context.getSelf(), timers, client, prefix, dependencies).behavior()));
-        var backoff = SupervisorStrategy.restartWithBackoff(TICK, Duration.ofSeconds(10), 0.2);
+
         var actor = system.systemActorOf(
-                Supervision.supervise(behavior, environment.failpoints(), backoff),
+                Supervision.restartSlowly(behavior, environment.failpoints()),
                 "health-checker",
                 DispatcherSelector.fromConfig("actd.registry-dispatcher"));
         CoordinatedShutdown.get(system).addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "health-checks", () -> {
             actor.tell(new Stop());
             return CompletableFuture.completedFuture(Done.getInstance());
         });
+        return actor;
     }
 
     private HealthChecker(
@@ -158,7 +158,9 @@ public final class HealthChecker {
             case Updated updated -> onUpdated(updated);
             case ForCheck(var check, var event) -> onCheckEvent(check, event);
             case Stop stop -> {
-                return Behaviors.stopped();
+                endTerm();
+                timers.cancelAll();
+                return Behaviors.ignore();
             }
         }
         return Behaviors.same();

@@ -1,12 +1,18 @@
 package io.actd.simulation.cluster;
 
 import io.actd.actors.Member;
+import io.actd.actors.api.Ask;
 import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.ServiceStatus;
+import io.actd.actors.api.ServiceStatus.Phase;
 import io.actd.actors.bootstrap.StartDriver;
+import io.actd.actors.bootstrap.StartMode;
+import io.actd.actors.bootstrap.StartRejectedException;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
+import io.actd.actors.member.MemberRemovedException;
 import io.actd.actors.member.StorageSettings;
 import io.actd.extensions.MemberSetup;
 import io.actd.grpc.metrics.MetricRegistry;
@@ -21,6 +27,7 @@ import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
+import io.actd.persistence.wal.WalBatch;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
@@ -30,6 +37,7 @@ import io.actd.simulation.scheduler.VirtualProcess;
 import io.actd.statemachine.StateMachine;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -46,9 +54,9 @@ import scala.concurrent.ExecutionContext;
 
 /**
  * One run of a member, from the start of its process to its exit. It does what {@code node} does in production: it
- * runs the start protocol, and starts the actor system.
+ * starts the actor system, and acts on the cause with which the member exits.
  */
-final class MemberInstance {
+final class MemberInstance implements ObservedJournal.Listener {
     private static final long WAL_SEGMENT_BYTES = 32 << 10;
 
     /** Small, so that a transfer has several batches between which it can be interrupted. */
@@ -81,8 +89,11 @@ final class MemberInstance {
     private final CompletableFuture<MemberApi> ready = new CompletableFuture<>();
     private CompletableFuture<SimulatedServer> server = new CompletableFuture<>();
 
-    /** Null until the process listens, and in a clone. */
-    private @Nullable SimulatedStart start;
+    private final CompletableFuture<Member.Exited> exited = new CompletableFuture<>();
+    private ObservedJournal.Listener walListener = ObservedJournal.NO_OP;
+    private ServiceStatus status = ServiceStatus.INITIAL;
+    private boolean hasServed;
+    private @Nullable Throwable failure;
 
     private @Nullable ActorSystem<Member.Command> actors;
     private boolean stopping;
@@ -129,7 +140,7 @@ final class MemberInstance {
     /** Returns the member's API; null while it is not serving. */
     @Nullable
     MemberApi api() {
-        return ready.isDone() && !ready.isCompletedExceptionally() ? ready.join() : null;
+        return ready.getNow(null);
     }
 
     @Nullable
@@ -147,7 +158,7 @@ final class MemberInstance {
         if (system == null || api() == null || stopping) return false;
         stopping = true;
         Behavior<Done> stopper = Behaviors.receiveMessage(prepared -> {
-            system.tell(new Member.Stop(system.ignoreRef()));
+            system.tell(new Member.Stop());
             return Behaviors.stopped();
         });
         try {
@@ -167,55 +178,56 @@ final class MemberInstance {
     /** Returns why the member failed; null if it has not. */
     @Nullable
     Throwable failure() {
-        if (ready.isCompletedExceptionally()) return ready.exceptionNow();
-        return ready.isDone() ? ready.join().failure() : null;
+        return failure instanceof MemberRemovedException && ready.isDone() ? null : failure;
     }
 
     /** Answers the request of another process. */
     CompletionStage<ClusterInfoResponse> onRequest(ClusterInfoRequest request) {
-        return driver().onRequest(request);
-    }
-
-    private StartDriver driver() {
-        return Objects.requireNonNull(start).driver;
+        var system = Objects.requireNonNull(actors);
+        if (exited.isDone()) return new CompletableFuture<>();
+        return Ask.ask(
+                system,
+                replyTo -> new Member.ToStartDriver(new StartDriver.Request(request, replyTo)),
+                Duration.ofMinutes(1),
+                system.scheduler());
     }
 
     boolean isListening() {
-        return start != null;
+        return actors != null;
     }
 
     boolean isReady() {
-        return start != null && start.isReady();
+        return hasServed && status.notReadyReason().isEmpty();
     }
 
     boolean wasRemoved() {
         var member = openedApi();
-        return member != null && member.state().members().wasRemoved(member.memberId());
+        return member != null
+                && (failure instanceof MemberRemovedException
+                        || member.state().members().wasRemoved(member.memberId()));
     }
 
     void start(Mode mode) {
-        process.submit(
-                "start",
-                () -> exitOnFailure(() -> {
-                    start = new SimulatedStart(host, this, environment, mode == Mode.FORCE_NEW_CLUSTER);
-                    var flags = host.flags();
-                    if (mode == Mode.REJOIN
-                            || MarkerFile.SUPERSEDED
-                                    .read(environment.disk(), flags.dataDir())
-                                    .isPresent()) {
-                        driver().rejoin(List.of());
-                    } else if (Wal.exists(environment.disk(), flags.walDir())) {
-                        var wal = readWal();
-                        driver().restart(wal);
-                        run(configOf(
-                                wal,
-                                mode == Mode.FORCE_NEW_CLUSTER
-                                        ? MemberConfig.Start.FORCE_NEW_CLUSTER
-                                        : MemberConfig.Start.JOIN));
-                    } else {
-                        driver().start();
-                    }
-                }));
+        process.submit("start", () -> {
+            try {
+                run(mode);
+            } catch (CrashInjector.CrashException crash) {
+                // the host has already handled the exit
+            } catch (UncheckedIOException e) {
+                onExited(e);
+            }
+        });
+    }
+
+    private StartMode startMode(Mode mode) {
+        var flags = host.flags();
+        if (mode == Mode.REJOIN
+                || MarkerFile.SUPERSEDED
+                        .read(environment.disk(), flags.dataDir())
+                        .isPresent()) return new StartMode.Rejoin(List.of());
+        return Wal.exists(environment.disk(), flags.walDir())
+                ? new StartMode.Restart(readWal())
+                : new StartMode.First();
     }
 
     /** Starts the member at an address that its peers do not know. The host is not notified of anything. */
@@ -229,7 +241,7 @@ final class MemberInstance {
                     setUpExtensions().forMember());
             SimulatedSystem.create(
                     process,
-                    Member.create(configOf(readWal(), MemberConfig.Start.JOIN), dependencies, api -> {}, ready),
+                    Member.create(configOf(readWal(), MemberConfig.Start.JOIN), dependencies, null, report -> {}),
                     ObservedJournal.NO_OP);
         });
     }
@@ -249,25 +261,13 @@ final class MemberInstance {
                 flags.self().toBuilder().setID(wal.memberId()).build(), wal.clusterId(), how, List.of());
     }
 
-    /** Runs a step that precedes the actor system. */
-    void exitOnFailure(Runnable step) {
-        try {
-            step.run();
-        } catch (CrashInjector.CrashException crash) {
-            // the host has already handled the exit
-        } catch (UncheckedIOException e) {
-            fail(e);
-        }
-    }
-
-    /** Exits for a reason outside the actor system. */
-    void fail(RuntimeException reason) {
-        ready.completeExceptionally(reason);
-        host.onMemberExit(this);
-    }
-
-    void run(MemberConfig config) {
-        var walListener = host.onMemberStart(config);
+    private void run(Mode mode) {
+        boolean forced = mode == Mode.FORCE_NEW_CLUSTER;
+        var start = new SimulatedStart(host, process, environment, forced);
+        var settings = new StartDriver.Settings(start.flags, startMode(mode), start);
+        var config = settings.mode() instanceof StartMode.Restart(var wal)
+                ? configOf(wal, forced ? MemberConfig.Start.FORCE_NEW_CLUSTER : MemberConfig.Start.JOIN)
+                : host.flags();
         var extensions = setUpExtensions();
         extensions.addMemberListener(host::onEvent);
         var dependencies = new MemberDependencies(
@@ -276,8 +276,8 @@ final class MemberInstance {
                 peers.network().of(process, host.addresses().listen()),
                 MemberMetrics.NONE,
                 extensions.forMember());
-        var guardian = Member.create(config, dependencies, this::onOpened, ready);
-        var system = SimulatedSystem.create(process, guardian, walListener);
+        var guardian = Member.create(config, dependencies, settings, this::onReport);
+        var system = SimulatedSystem.create(process, guardian, this);
         actors = system;
         server = ready.thenCombine(
                 SimulatedSystem.materializer(system),
@@ -287,7 +287,7 @@ final class MemberInstance {
         system.whenTerminated()
                 .onComplete(
                         done -> {
-                            host.onMemberExit(this);
+                            exited.thenAccept(last -> onExited(last.cause()));
                             return done;
                         },
                         ExecutionContext.fromExecutor(Runnable::run));
@@ -298,12 +298,68 @@ final class MemberInstance {
         return MemberSetup.of(flags.extensions(), flags, new MetricRegistry(), environment);
     }
 
+    @Override
+    public void onRecovered(WalBatch batch) {
+        walListener.onRecovered(batch);
+    }
+
+    @Override
+    public void onWrite(WalBatch batch) {
+        walListener.onWrite(batch);
+    }
+
+    private void onReport(Member.Report report) {
+        if (!process.isAlive()) return;
+        switch (report) {
+            case Member.Opening(var config) -> walListener = host.onMemberStart(config);
+            case Member.Opened member -> onOpened(member.api());
+            case Member.StatusChanged changed -> {
+                status = changed.status();
+                hasServed |= status.phase() == Phase.SERVING;
+                if (status.caughtUp()) ready.complete(opened.join());
+            }
+            case Member.Exited last -> exited.complete(last);
+        }
+    }
+
+    private void onExited(@Nullable Throwable cause) {
+        if (!process.isAlive()) return;
+        if (cause instanceof StartRejectedException rejected) onRejected(rejected);
+        else exit(cause);
+    }
+
+    private void exit(@Nullable Throwable cause) {
+        failure = cause;
+        host.onMemberExit(this);
+    }
+
+    private void onRejected(StartRejectedException rejected) {
+        host.trace(String.valueOf(rejected.getMessage()));
+        switch (rejected.kind()) {
+            case SUPERSEDED -> host.onSuperseded();
+            case REMOVED -> {
+                if (!host.isManaged()) exit(new MemberRemovedException());
+                else {
+                    host.decommission();
+                    host.stop(Host.ExitCause.STOPPED);
+                }
+            }
+            case REPLACED, DISK_USED -> {
+                if (host.isManaged()) host.rejoin();
+                else host.discardData();
+            }
+            case REJECTED -> {
+                // As in etcd, an added member exits if it reaches only members that lag, and is started again.
+                if (host.addedTo() != null && host.isJoining()) host.stop(Host.ExitCause.STOPPED);
+                else exit(rejected);
+            }
+        }
+    }
+
     private void onOpened(MemberApi api) {
         opened.complete(api);
         var store = api.state().store();
         if (store.isLoadedFromCheckpoint()) host.startsFromCheckpoint++;
         host.disk().onFilesOpened();
-        driver().onOpened(api);
-        ready.thenRun(driver()::onCaughtUp);
     }
 }

@@ -4,29 +4,23 @@ import io.actd.actors.bootstrap.ManualMode;
 import io.actd.actors.bootstrap.MembershipMode;
 import io.actd.actors.bootstrap.StartDriver;
 import io.actd.actors.bootstrap.StartFlags;
-import io.actd.actors.bootstrap.StartProtocol.StartMember;
-import io.actd.actors.bootstrap.StartProtocol.Stop;
 import io.actd.actors.member.MemberConfig;
-import io.actd.actors.member.MemberRemovedException;
 import io.actd.persistence.environment.Environment;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
-import io.actd.protocol.lock.Lock;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs the {@link StartDriver} of one process, as {@code node} does in production. Only the transport of its requests is simulated.
+ * Surrounds the {@link StartDriver} of one process, as {@code node} does in production. Only the transport of its requests is simulated.
  * It is subject to partitions, and an address leads to whichever process listens there.
  */
 final class SimulatedStart implements StartDriver.Host {
@@ -34,28 +28,24 @@ final class SimulatedStart implements StartDriver.Host {
     private static final long TIMEOUT_NANOS = 10_000_000_000L;
     private static final long RESET_POLL_NANOS = 200_000_000L;
 
-    final StartDriver driver;
+    final StartFlags flags;
 
     private final Host host;
     private final MemberConfig config;
-    private final MemberInstance instance;
+
     private final VirtualProcess process;
     private final Environment environment;
-    private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private final VirtualProcess.Lock thread;
-    private boolean serving;
 
-    SimulatedStart(Host host, MemberInstance instance, Environment environment, boolean forceNewCluster) {
+    SimulatedStart(Host host, VirtualProcess process, Environment environment, boolean forceNewCluster) {
         this.host = host;
         this.config = host.flags();
-        this.instance = instance;
-        this.process = instance.process();
+
+        this.process = process;
         this.environment = environment;
-        this.thread = process.new Lock();
+
         var urls = List.of(host.addresses().advertised());
-        var flags = new StartFlags(
+        this.flags = new StartFlags(
                 host.name(), "", urls, config.electionTimeout(), Duration.ZERO, true, forceNewCluster, mode());
-        this.driver = new StartDriver(flags, config, environment, this);
     }
 
     private MembershipMode mode() {
@@ -67,27 +57,6 @@ final class SimulatedStart implements StartDriver.Host {
                 added != null,
                 config.reconfiguration().maxLearners(),
                 (one, other) -> false);
-    }
-
-    /** Returns whether {@code /readyz} would pass, as far as the start protocol decides that. */
-    boolean isReady() {
-        return serving && driver.notReadyReason().isEmpty();
-    }
-
-    @Override
-    public void schedule(Duration delay, Runnable task) {
-        if (delay.isZero()) enqueue(task);
-        else process.after(delay.toNanos(), "start-timer", () -> enqueue(task));
-    }
-
-    /** The simulation reorders the tasks of a process, so this queue keeps their order. */
-    private void enqueue(Runnable task) {
-        tasks.add(task);
-        process.submit("start", () -> {
-            try (var held = thread.acquire()) {
-                instance.exitOnFailure(tasks.remove());
-            }
-        });
     }
 
     @Override
@@ -156,49 +125,7 @@ final class SimulatedStart implements StartDriver.Host {
     }
 
     @Override
-    public void startMember(StartMember member) {
-        var self = config.self().toBuilder().setID(member.memberId()).build();
-        instance.run(config.withIdentity(self, member.clusterId(), member.start(), member.members()));
-    }
-
-    @Override
     public CompletionStage<String> warmUp() {
         return CompletableFuture.completedStage("a simulated process has no JIT compiler");
-    }
-
-    @Override
-    public void serve() {
-        serving = true;
-    }
-
-    @Override
-    public void onSuperseded() {
-        host.onSuperseded();
-    }
-
-    @Override
-    public void stop(Stop stop) {
-        if (!process.isAlive()) return;
-        host.trace(stop.reason());
-        switch (stop.cause()) {
-            case REMOVED -> {
-                if (!host.isManaged()) instance.fail(new MemberRemovedException());
-                else if (instance.hasOpenedFiles()) host.rejoin();
-                else {
-                    host.decommission();
-                    host.stop(Host.ExitCause.STOPPED);
-                }
-            }
-            case REPLACED, DISK_USED -> {
-                if (host.isManaged()) host.rejoin();
-                else host.discardData();
-            }
-            case REJECTED -> {
-                // As in etcd, an added member exits if it reaches only members that lag, and its supervisor restarts
-                // it.
-                if (host.addedTo() != null && host.isJoining()) host.stop(Host.ExitCause.STOPPED);
-                else instance.fail(new IllegalStateException(stop.reason()));
-            }
-        }
     }
 }

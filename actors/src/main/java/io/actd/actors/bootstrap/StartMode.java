@@ -1,10 +1,10 @@
-package io.actd.node.server;
+package io.actd.actors.bootstrap;
 
 import io.actd.persistence.wal.WalMetadata;
 import java.util.List;
 
 /** Where a starting member gets its identity from. */
-sealed interface StartMode {
+public sealed interface StartMode {
     /** From its WAL. */
     record Restart(WalMetadata wal) implements StartMode {}
 

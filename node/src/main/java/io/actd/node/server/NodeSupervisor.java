@@ -1,0 +1,281 @@
+package io.actd.node.server;
+
+import com.google.common.util.concurrent.Futures;
+import io.actd.actors.Member;
+import io.actd.actors.api.ServiceStatus.Phase;
+import io.actd.actors.bootstrap.StartMode;
+import io.actd.actors.bootstrap.StartRejectedException;
+import io.actd.actors.member.MemberRemovedException;
+import io.actd.actors.member.MemberReplacedException;
+import io.actd.actors.supervision.ActorFailedException;
+import io.actd.actors.supervision.Supervision;
+import io.actd.extensions.Url;
+import io.actd.node.config.NodeConfig;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.raft.LogRollbackException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Signal;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The actor that owns a running member. Each of its incarnations has one {@link NodeInstance}. If the member has to reopen its files or to
+ * join under a new ID, the actor throws, and Pekko's supervision restarts it. Stop the actor to stop the member gracefully.
+ *
+ * <p>It blocks, and must run on a dispatcher with at least two threads. On failure: restarted as {@code actd.supervision.reopen} and
+ * {@code rejoin} say. Beyond their limits, its parent receives the exception.
+ */
+public final class NodeSupervisor {
+    private static final Logger log = LoggerFactory.getLogger(NodeSupervisor.class);
+
+    /** Reports to the parent. */
+    public sealed interface Event extends DeadLetterSuppression {}
+
+    /**
+     * The member has entered a phase. After a restart the phases begin anew.
+     *
+     * @param clientUrls empty until the client ports are open for all calls
+     */
+    public record PhaseChanged(Phase phase, List<String> clientUrls) implements Event {}
+
+    /** The member is not restarted, and the actor stops. */
+    public record Ended(NodeExit exit, Throwable cause) implements Event {}
+
+    private sealed interface Command extends DeadLetterSuppression {}
+
+    private record Reported(Member.Report report) implements Command {}
+
+    private record LaunchFailed(Throwable cause) implements Command {}
+
+    private record CheckLeader() implements Command {}
+
+    private final Failpoints failpoints;
+    private final HostProcess host;
+    private final Runnable beforeServing;
+
+    // These fields outlive the restarts of the actor.
+    private NodeConfig config;
+    private StartMode nextMode = new StartMode.First();
+    private boolean hasServed;
+    private volatile CompletableFuture<NodeInstance> serving = new CompletableFuture<>();
+
+    /** @param beforeServing runs whenever the member has opened its store, before it opens its client ports */
+    public NodeSupervisor(NodeConfig config, Failpoints failpoints, HostProcess host, Runnable beforeServing) {
+        this.config = config;
+        this.failpoints = failpoints;
+        this.host = host;
+        this.beforeServing = beforeServing;
+    }
+
+    /** Spawns the actor as a child, and watches it. */
+    public ActorRef<?> spawn(ActorContext<?> parent, ActorRef<Event> events) {
+        var system = parent.getSystem();
+        Behavior<Command> run =
+                Behaviors.setup(context -> Behaviors.withTimers(timers -> new Run(context, timers, events)));
+        var reopening = Behaviors.supervise(run)
+                .onFailure(
+                        ReopenException.class,
+                        Supervision.strategy(system, "reopen").withLoggingEnabled(false));
+        var rejoining = Behaviors.supervise(reopening)
+                .onFailure(
+                        RejoinException.class,
+                        Supervision.strategy(system, "rejoin").withLoggingEnabled(false));
+        var child = parent.spawn(rejoining, "node", DispatcherSelector.blocking());
+        parent.watch(child);
+        return child;
+    }
+
+    /** Completes when the current instance serves clients. Thread-safe. */
+    CompletableFuture<NodeInstance> serving() {
+        return serving;
+    }
+
+    private final class Run extends AbstractMatchingBehavior<Command> {
+        private final TimerScheduler<Command> timers;
+        private final ActorRef<Event> events;
+        private final StartMode mode = nextMode;
+        private final NodeLauncher launcher;
+        private final Future<?> launch;
+        private List<String> clientUrls = List.of();
+        private @Nullable Phase phase;
+        private boolean hasExited;
+
+        Run(ActorContext<Command> context, TimerScheduler<Command> timers, ActorRef<Event> events) {
+            super(context);
+            this.timers = timers;
+            this.events = events;
+            nextMode = new StartMode.First();
+            serving = serving.isDone() ? new CompletableFuture<>() : serving;
+            var self = context.getSelf();
+            this.launcher = new NodeLauncher(failpoints, host, hasServed, report -> self.tell(new Reported(report)));
+            this.launch = Futures.submit(() -> launch(self), context.getExecutionContext());
+        }
+
+        private void launch(ActorRef<Command> self) {
+            try {
+                launcher.launch(config, mode);
+            } catch (Throwable e) { // Pekko also throws checked exceptions that it does not declare
+                self.tell(new LaunchFailed(e));
+            }
+        }
+
+        @Override
+        public Behavior<Command> onMessage(Command command) {
+            if (command instanceof LaunchFailed(var cause)) return onFailure(cause);
+            if (command instanceof Reported(Member.Exited(var cause))) return onExited(cause);
+            var instance = launcher.instance();
+            try {
+                switch (command) {
+                    case Reported(Member.Opened opened) -> {
+                        instance.onOpened(opened, beforeServing);
+                        timers.startTimerWithFixedDelay(
+                                new CheckLeader(), config.member().heartbeat());
+                    }
+                    case CheckLeader check -> {
+                        if (!instance.checkLeader()) timers.cancel(check);
+                    }
+                    case Reported(Member.StatusChanged(var status))
+                    when status.phase() != phase -> onPhase(status.phase(), instance);
+                    default -> {}
+                }
+            } catch (Throwable e) {
+                // A member that exits terminates its actor system, which fails these steps. Its own cause follows.
+                if (instance.status().phase() != Phase.STOPPING)
+                    return end(NodeExit.FAILED, e instanceof IOException ? StartupException.because(e) : e);
+            }
+            return this;
+        }
+
+        private void onPhase(Phase next, NodeInstance instance) throws StartupException, IOException {
+            phase = next;
+            if (next == Phase.SERVING && !serving.isDone()) {
+                if (instance.status().phase() == Phase.STOPPING) return;
+                clientUrls = instance.serve();
+                config = config.withoutForceNew();
+                hasServed = true;
+                serving.complete(instance);
+            }
+            events.tell(new PhaseChanged(next, clientUrls));
+        }
+
+        private Behavior<Command> onExited(@Nullable Throwable cause) {
+            return switch (cause) {
+                case null -> end(NodeExit.FAILED, new StartupException("the actor system has terminated"));
+                case MemberRemovedException removed -> onRemoved(removed);
+                case StartRejectedException rejected -> onRejected(rejected);
+                case ActorFailedException failed when mayReopen(failed) -> throw reopen(failed);
+                default -> onFailure(StartupException.because(cause));
+            };
+        }
+
+        /** A failure of the first start would only recur. So would a log rollback, once a start has confirmed it. */
+        private boolean mayReopen(ActorFailedException failed) {
+            return hasServed
+                    && failed.allowsReopening()
+                    && (serving.isDone() || !StartupException.because(failed).isLogRollback());
+        }
+
+        private Behavior<Command> onRejected(StartRejectedException rejected) {
+            var reason = String.valueOf(rejected.getMessage());
+            return switch (rejected.kind()) {
+                case REJECTED -> end(NodeExit.FAILED, new StartupException(reason));
+                case REPLACED -> end(NodeExit.FAILED, StartupException.because(new MemberReplacedException()));
+                case REMOVED ->
+                    end(
+                            mode instanceof StartMode.Rejoin ? NodeExit.REMOVED : NodeExit.FAILED,
+                            new StartupException(reason));
+                case SUPERSEDED -> throw rejoin("its cluster was a duplicate", List.of());
+                case DISK_USED -> {
+                    if (config.bootstrap().autoJoin().isPresent()) throw rejoin(reason, List.of());
+                    yield onFailure(StartupException.because(new LogRollbackException(reason)));
+                }
+            };
+        }
+
+        /** A member that has not caught up leaves it to the leader whether it may join again, because its own state may be old. */
+        private Behavior<Command> onRemoved(MemberRemovedException removed) {
+            var autoJoin = config.bootstrap().autoJoin();
+            if (autoJoin.isEmpty()) return end(NodeExit.REMOVED, StartupException.because(removed));
+            var member = Objects.requireNonNull(launcher.instance().api());
+            var message = autoJoin.filter(mode -> member.serviceStatus().caughtUp())
+                    .flatMap(mode -> mode.exitMessage(member));
+            if (message.isPresent()) return end(NodeExit.REMOVED, new StartupException(message.get()));
+            var peerUrls = member.state().members().all().stream().flatMap(each -> each.getPeerURLsList().stream());
+            throw rejoin("the cluster has removed this member", peerUrls.toList());
+        }
+
+        private Behavior<Command> onFailure(Throwable cause) {
+            if (mode instanceof StartMode.Rejoin
+                    || !(cause instanceof StartupException failure)
+                    || !failure.isLogRollback()) return end(NodeExit.FAILED, cause);
+            try {
+                NodeLauncher.checkMayReplaceDisk(config, failure);
+            } catch (StartupException withAdvice) {
+                return end(NodeExit.FAILED, withAdvice);
+            }
+            log.atWarn()
+                    .addKeyValue("reason", failure.getMessage())
+                    .log("this member's disk has lost data; rejoining the cluster with an empty disk");
+            throw rejoin("its disk has lost data", List.of());
+        }
+
+        private ReopenException reopen(Throwable cause) {
+            log.atWarn()
+                    .addKeyValue("error", StartupException.reason(cause))
+                    .log("reopening the member from its files, unless it has failed too often");
+            release();
+            return new ReopenException(cause);
+        }
+
+        /** @param peerUrls of the members that it knew, which discovery may not find */
+        private RejoinException rejoin(String reason, List<String> peerUrls) {
+            log.atWarn().addKeyValue("reason", reason).log("rejoining the cluster under a new member ID");
+            nextMode = new StartMode.Rejoin(peerUrls);
+            release();
+            return new RejoinException(reason);
+        }
+
+        private Behavior<Command> end(NodeExit exit, Throwable cause) {
+            events.tell(new Ended(exit, cause));
+            release();
+            return Behaviors.stopped();
+        }
+
+        private void release() {
+            hasExited = true;
+            launcher.close();
+        }
+
+        @Override
+        public Behavior<Command> onSignal(Signal signal) {
+            if (hasExited) return this;
+            log.atInfo()
+                    .addKeyValue("name", config.name())
+                    .addKeyValue("data-dir", config.dataDir())
+                    .addKeyValue("advertise-peer-urls", Url.texts(config.urls().advertisedPeers()))
+                    .addKeyValue(
+                            "advertise-client-urls", Url.texts(config.urls().advertisedClients()))
+                    .log("closing etcd server");
+            launch.cancel(true);
+            release();
+            log.atInfo()
+                    .addKeyValue("name", config.name())
+                    .addKeyValue("data-dir", config.dataDir())
+                    .log("closed etcd server");
+            return this;
+        }
+    }
+}
