@@ -86,6 +86,7 @@ public final class StateMachine implements AutoCloseable {
     private final Environment environment;
     private final Options options;
     private final ResponseHeaders headers;
+    private final OpenReaders readers = new OpenReaders();
 
     /** The fields of an entry that belong to extensions which this member lacks. */
     private final List<FieldDescriptor> foreignFields;
@@ -533,7 +534,13 @@ public final class StateMachine implements AutoCloseable {
             if (state.backend.flushAll() && savesCheckpoint)
                 state.store.checkpoint().saveBeforeClose();
         } finally {
+            readers.closeAll();
             state.backend.discard();
         }
+    }
+
+    /** Returns the readers that {@link #close} closes instead of waiting for them. */
+    public OpenReaders readers() {
+        return readers;
     }
 }

@@ -67,6 +67,8 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
         var version = Objects.requireNonNullElse(member.state().members().storageVersion(), "");
 
         var snapshot = BoltSnapshot.of(member.state());
+        var readers = member.state().readers();
+        readers.add(snapshot);
         var progress = new ProgressReporter(
                 clock, "sending a snapshot to a client", Unit.BYTES, snapshot.sizeBytes(), log::info);
         // Closing waits for a task that is still reading.
@@ -76,7 +78,7 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
                     if (chunks == null) member.listener().onEvent(new MemberEvent.SnapshotDownloaded());
                     return chunks;
                 },
-                () -> member.blockingExecutor().execute(snapshot::close));
+                () -> member.blockingExecutor().execute(() -> readers.close(snapshot)));
     }
 
     private static @Nullable List<ResponseBody> next(BoltSnapshot snapshot, String version, ProgressReporter progress) {

@@ -3,6 +3,7 @@ package io.actd.statemachine.snapshot;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.bbolt.BoltFile;
@@ -12,6 +13,7 @@ import io.actd.persistence.mvcc.RevisionRecords;
 import io.actd.protocol.Feature;
 import io.actd.protocol.ServerVersion;
 import io.actd.statemachine.NamedBucket;
+import io.actd.statemachine.OpenReaders;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.cluster.EtcdRecords;
 import java.io.IOException;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * by the SHA-256 of the file. It is generated chunk by chunk as it is read, and holds one page of records in memory.
  * Blocking I/O. Thread-safe: one thread may close it while another reads.
  */
-public final class BoltSnapshot implements AutoCloseable {
+public final class BoltSnapshot implements OpenReaders.Reader {
     /** etcd's chunk size (spec MT-13). */
     static final int CHUNK_BYTES = 32 << 10;
 
@@ -201,9 +203,14 @@ public final class BoltSnapshot implements AutoCloseable {
         return sizeBytes;
     }
 
-    /** Returns the next chunk, or null after the checksum or once the snapshot is closed. */
+    /**
+     * Returns the next chunk, or null after the checksum.
+     *
+     * @throws BackendClosedException if the snapshot was closed before its end
+     */
     public synchronized @Nullable Chunk next() {
-        if (finished || closed) return null;
+        if (finished) return null;
+        if (closed) throw new BackendClosedException(); // null would pass a truncated file off as complete
         try {
             while (chunks.full.isEmpty() && !written) writeMore();
         } catch (IOException e) {
