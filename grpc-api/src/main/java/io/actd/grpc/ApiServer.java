@@ -106,7 +106,7 @@ public final class ApiServer {
                 config.requests(),
                 config.features().contains(ApiFeature.LEARNER_READS),
                 config.auth(),
-                new PasswordHasher(config.auth().bcryptCost()));
+                new PasswordHasher(config.auth().bcryptCost(), system));
         return new RequestProcessor(
                 system, member, settings, metrics, config.extensions().callListeners());
     }

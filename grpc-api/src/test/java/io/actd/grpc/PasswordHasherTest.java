@@ -10,10 +10,19 @@ import io.actd.statemachine.operation.Operation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PasswordHasherTest {
+    private final ActorTestKit testKit = ActorTestKit.create();
+
+    @AfterEach
+    void stop() {
+        testKit.shutdownTestKit();
+    }
+
     private static Requester at(String address) {
         return Requester.of(new Flow(Operation.Priority.ADMIN, new Client(Client.Kind.ADDRESS, address), new Object()));
     }
@@ -21,7 +30,7 @@ class PasswordHasherTest {
     @Test
     @Tag("slow")
     void floodOfLogins_isQueuedAndOvertakenByAnotherClient() throws Exception {
-        var hasher = new PasswordHasher(4);
+        var hasher = new PasswordHasher(4, testKit.system());
         var hash = hasher.hash("secret", at("operator")).toCompletableFuture().get();
         var test = Thread.currentThread();
         var allQueued = new CompletableFuture<Void>();

@@ -7,21 +7,21 @@ import io.actd.requests.scheduler.Requester;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.bouncycastle.crypto.DataLengthException;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
 /**
- * Hashes passwords with bcrypt. One hash takes tens of milliseconds of CPU time, so hashing has a small thread pool of
+ * Hashes passwords with bcrypt. One hash takes tens of milliseconds of CPU time, so hashing has a small dispatcher of
  * its own, at which the clients take turns.
  */
 public final class PasswordHasher implements Passwords {
 
     private static final int SALT_BYTES = 16;
     private static final int TOKEN_LETTERS = 16;
+    private static final DispatcherSelector DISPATCHER = DispatcherSelector.fromConfig("actd.password-dispatcher");
 
     private final SecureRandom random = new SecureRandom();
     private final int cost;
@@ -30,14 +30,10 @@ public final class PasswordHasher implements Passwords {
     /**
      * @param cost the bcrypt work factor, 4 to 31
      */
-    public PasswordHasher(int cost) {
+    public PasswordHasher(int cost, ActorSystem<?> system) {
         this.cost = cost;
-        int threadCount = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
-        var threads = Thread.ofPlatform().daemon().name("actd-passwords").factory();
-        var executor = new ThreadPoolExecutor(
-                threadCount, threadCount, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
-        executor.allowCoreThreadTimeOut(true);
-        this.pool = new FairPool(threadCount, executor, Clock.system());
+        int parallelism = Math.clamp(Runtime.getRuntime().availableProcessors() / 4, 1, 64);
+        this.pool = new FairPool(parallelism, system.dispatchers().lookup(DISPATCHER), Clock.system());
     }
 
     @Override

@@ -46,13 +46,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
@@ -62,6 +61,8 @@ import org.apache.pekko.stream.SystemMaterializer;
 public final class ClientPort {
     /** Event loops and TLS handshakes each get half of the CPUs, so neither can take them all from Raft. */
     private static final int THREADS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
+
+    private static final DispatcherSelector TLS_DISPATCHER = DispatcherSelector.fromConfig("actd.tls-dispatcher");
 
     /** Small, because {@link ClientConnection} can end a connection's turn only between two reads. */
     private static final int READ_BYTES = 16 << 10;
@@ -94,11 +95,8 @@ public final class ClientPort {
     /** Runs the handler for large requests, which take long to decode. */
     final Executor decoder;
 
-    private final ExecutorService handshakeThreads =
-            Executors.newFixedThreadPool(THREADS, new DefaultThreadFactory("actd-tls-handshake", true));
-
     /** A connection has at most one task in its queue. */
-    final FairPool handshakes = new FairPool(THREADS, handshakeThreads, Clock.system());
+    final FairPool handshakes;
 
     /** At most ten failed TLS handshakes are logged per second. */
     final RateLimiter handshakeWarnings = RateLimiter.create(10);
@@ -150,6 +148,7 @@ public final class ClientPort {
                 memory.total(MemoryBudgets.Budget.CONNECTIONS).limitBytes());
         this.classifier = classifier;
         this.decoder = system.dispatchers().lookup(MemberApi.CLIENT_DISPATCHER);
+        this.handshakes = new FairPool(THREADS, system.dispatchers().lookup(TLS_DISPATCHER), Clock.system());
         this.connectionLimit = new ConnectionLimit(
                 settings.maxConnections, config.connections().maxPerAddress());
         for (var loop : loops)
@@ -283,7 +282,6 @@ public final class ClientPort {
 
     /** An event loop closes its channels when it shuts down. */
     private CompletableFuture<Done> close() {
-        handshakeThreads.shutdownNow();
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         return closed;
     }

@@ -70,8 +70,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         connection.pauseReading(true);
         var flow = new Flow(Operation.Priority.NORMAL, ClientConnection.addressOf(connection.channel), connection.port);
         connection.port.handshakes.execute(Requester.of(flow), () -> flow, () -> {
-            connection.execute(() -> connection.pauseReading(false));
-            task.run();
+            boolean portOpen = connection.execute(() -> connection.pauseReading(false));
+            if (portOpen) task.run();
         });
     }
 

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.stream.KillSwitch;
 import org.xbill.DNS.Name;
 
@@ -35,7 +36,6 @@ public final class DnsServer {
 
     private final KillSwitch updates;
     private final DnsPorts ports;
-    private final HostResolver hosts;
 
     /**
      * Loads the zone, which blocks, and then opens the ports.
@@ -57,7 +57,8 @@ public final class DnsServer {
         var parser = new RecordParser(origin, settings.ttl().toSeconds());
         var parsers = parsers(settings, parser);
         var updater = new ZoneUpdater(parsers, () -> new Zone(origin, parser.apex(nameServer)), environment, metrics);
-        this.hosts = new HostResolver(settings.recursors(), MAX_LOOKUP_WAIT, environment.clock());
+        var lookups = client.system().dispatchers().lookup(DispatcherSelector.fromConfig("actd.dns-dispatcher"));
+        var hosts = new HostResolver(settings.recursors(), MAX_LOOKUP_WAIT, lookups, environment.clock());
         var responder = new Responder(
                 origin, settings.maxUdpBytes(), hosts, () -> serving.getAsBoolean() ? updater.zone() : null, metrics);
         var loaded = new CompletableFuture<Boolean>();
@@ -93,7 +94,6 @@ public final class DnsServer {
     /** Completes when the ports are closed. Idempotent. */
     public CompletableFuture<Void> stop() {
         updates.shutdown();
-        hosts.close();
         return ports.close();
     }
 }

@@ -9,7 +9,6 @@ import com.google.protobuf.ByteString;
 import io.actd.actors.peer.RateLimitedLogger;
 import io.actd.extensions.registry.dns.Zone.RecordSet;
 import io.actd.persistence.environment.Clock;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -19,8 +18,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +41,7 @@ import org.xbill.DNS.lookup.NoSuchRRSetException;
  *
  * <p>Queries for one name share a lookup. So a lookup that comes back to this member as a query starts no further one.
  */
-final class HostResolver implements AutoCloseable {
+final class HostResolver {
     static final int MAX_LOOKUPS = 128;
     static final int MAX_WAITING_QUERIES = 1024;
     static final int MAX_ADDRESSES = 32;
@@ -87,8 +84,7 @@ final class HostResolver implements AutoCloseable {
         }
     }
 
-    private final ExecutorService executor =
-            Executors.newSingleThreadExecutor(new DefaultThreadFactory("actd-dns-lookups", true));
+    private final Executor executor;
     private final Cache<Question, Entry> cache = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumWeight(MAX_CACHE_BYTES)
@@ -108,8 +104,10 @@ final class HostResolver implements AutoCloseable {
     /**
      * @param recursors if there are none, no name has an address
      * @param maxWait from the start of a lookup until its queries are answered without it
+     * @param executor reads the hosts file, and handles the responses of the recursors
      */
-    HostResolver(List<InetSocketAddress> recursors, Duration maxWait, Clock clock) {
+    HostResolver(List<InetSocketAddress> recursors, Duration maxWait, Executor executor, Clock clock) {
+        this.executor = executor;
         this.session = recursors.isEmpty() ? null : session(recursors, executor);
         this.maxWait = maxWait;
         this.clock = clock;
@@ -157,8 +155,7 @@ final class HostResolver implements AutoCloseable {
     /** Returns the running lookup, or null if none is needed or possible. */
     private synchronized @Nullable CompletableFuture<Boolean> refresh(Question question, int maxLookups) {
         var entry = cache.getIfPresent(question);
-        if (session == null || executor.isShutdown() || (entry != null && entry.refreshNanos() - clock.nanoTime() > 0))
-            return null;
+        if (session == null || (entry != null && entry.refreshNanos() - clock.nanoTime() > 0)) return null;
         var running = lookups.get(question);
         if (running != null || lookups.size() >= maxLookups) return running;
         var ended = new CompletableFuture<Boolean>();
@@ -202,10 +199,5 @@ final class HostResolver implements AutoCloseable {
         warnings.warn("lookup", "failed to resolve " + question.name() + " through --dns-recursors: " + cause);
         var old = cache.getIfPresent(question);
         return old == null ? empty : new Entry(old.addresses(), old.expiryNanos(), refresh);
-    }
-
-    @Override
-    public synchronized void close() {
-        executor.shutdownNow();
     }
 }

@@ -31,7 +31,7 @@ class DnsPortsTest {
 
     private DnsPorts listen(Duration idleTimeout) throws IOException {
         var metrics = new DnsMeters(new MetricRegistry());
-        var hosts = new HostResolver(List.of(), Duration.ZERO, Clock.system());
+        var hosts = new HostResolver(List.of(), Duration.ZERO, Runnable::run, Clock.system());
         var ports = new DnsPorts(new Responder(Name.root, 512, hosts, () -> null, metrics), metrics, 2, idleTimeout);
         opened.add(() -> ports.close().join());
         ports.bindTcp(address);

@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -119,7 +120,9 @@ class HostResolverTest {
         var servers = Stream.of(recursors)
                 .map(socket -> (InetSocketAddress) socket.getLocalSocketAddress())
                 .toList();
-        var hosts = new HostResolver(servers, maxWait, new Clock() {
+        var executor = Executors.newSingleThreadExecutor();
+        opened.add(executor::shutdownNow);
+        return new HostResolver(servers, maxWait, executor, new Clock() {
             @Override
             public long nanoTime() {
                 return TimeUnit.SECONDS.toNanos(seconds.get());
@@ -135,8 +138,6 @@ class HostResolverTest {
                 throw new UnsupportedOperationException();
             }
         });
-        opened.add(hosts);
-        return hosts;
     }
 
     private DatagramSocket socket() throws IOException {

@@ -43,7 +43,7 @@ class ResponderTest {
 
     private final RecordParser parser = new RecordParser(ORIGIN, 5);
     private final Zone zone = new Zone(ORIGIN, parser.apex("10.9.9.9"));
-    private final HostResolver hosts = new HostResolver(List.of(), Duration.ZERO, Clock.system());
+    private final HostResolver hosts = new HostResolver(List.of(), Duration.ZERO, Runnable::run, Clock.system());
     private final Responder responder =
             new Responder(ORIGIN, 1232, hosts, () -> zone, new DnsMeters(new MetricRegistry()));
 

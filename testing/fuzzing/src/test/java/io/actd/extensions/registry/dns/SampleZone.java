@@ -38,7 +38,7 @@ final class SampleZone {
     private final Responder responder = new Responder(
             ORIGIN,
             MAX_UDP_BYTES,
-            new HostResolver(List.of(), Duration.ZERO, Clock.system()),
+            new HostResolver(List.of(), Duration.ZERO, Runnable::run, Clock.system()),
             () -> zone,
             new DnsMeters(new MetricRegistry()));
 
