@@ -1,74 +1,89 @@
 package io.actd.requests;
 
 import com.google.protobuf.Message;
+import io.actd.actors.member.MemberApi;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
-import io.actd.requests.scheduler.LogAdmission;
+import io.actd.protocol.RequestId;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.requests.memory.ClientMemory;
+import io.actd.requests.memory.ConnectionShare;
+import io.actd.requests.scheduler.Client;
+import io.actd.requests.scheduler.Flow;
+import io.actd.requests.scheduler.Requester;
+import io.actd.statemachine.auth.AuthChecks;
+import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.Consistency;
+import io.actd.statemachine.operation.Operation.Priority;
 import io.actd.statemachine.operation.Operation.Work;
-import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
-import java.time.Duration;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.State;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.Done;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation in progress. Every request of every transport goes through the numbered steps below, in this order:
+ * One operation in progress: who has made it, which memory and threads it may use, and whether it has ended. This is what an
+ * operation and a {@link CallListener} see. {@link CallSteps} runs it.
  *
- * <pre>
- *   accept → reserve memory → verify token → admit → validate → authorize → await feature → schedule → execute → respond
- * </pre>
- *
- * <p>Each step ends by calling the next one, at once if it has nothing to wait for. The steps act only on what the {@link Operation}
- * declares. A step rejects the request by throwing. The steps may run on different threads, but never at the same time. What
- * the steps and the operation know about the call is in {@link CallContext}.
- *
- * <p>An operation may start other operations, as a lock starts a transaction. Each of them is a nested call. It begins at the step
- * "validate", and shares the lifetime, the priority and the memory of the client's call.
- *
- * <p>A deadline usually sets no timer, because queues drop late calls, the log has its own timeout (spec OP-61), and gRPC clients
- * enforce their deadlines themselves. The public methods are thread-safe.
+ * <p>An operation may start other operations, as a lock starts a transaction. Each of them is a nested call, which shares the lifetime,
+ * the priority and the memory of the client's call. The public methods are thread-safe.
  */
-public final class Call extends CallContext {
-    /** The limits for a nested call, whose shape no client has chosen. */
-    private static final RequestLimits NO_LIMITS = new RequestLimits(Integer.MAX_VALUE, Integer.MAX_VALUE, 0);
+public final class Call implements Requester {
+    /** The heap that a pending call uses in addition to the bytes of its request. */
+    public static final long CALL_BYTES = 1024;
 
-    private static final int MAX_ENCODED_ON_LOOP_BYTES = 16 << 10;
+    /** The additional heap for each operation of a txn. */
+    private static final long OPERATION_BYTES = 150;
 
-    private static final int VERSION_POLLS = 100;
-    private static final Duration VERSION_POLL_INTERVAL = Duration.ofMillis(50);
-
-    /** The client's call, which is this one unless this one is nested. */
-    private final Call root;
-
-    /** What the steps of this call produce for whoever has started them. */
+    private final RequestProcessor processor;
+    private final Operation operation;
+    private final Operation.Policy policy;
+    private final Caller caller;
     private final CompletableFuture<Object> result = new CompletableFuture<>();
 
     /** The only term in which this member may append the command, as its leader; 0 for any. */
     long term;
 
-    // Each of these is set by one step and read by later ones.
-    private Function<ResponseBody, ?> encoder = Function.identity();
-    private LogAdmission.@Nullable Permit logPermit;
-    private boolean opensStream;
+    // These belong to the client's call, which is the root.
+    private final Call root;
+    private final Observers observers;
+    private final CallTimes times;
+    private final long startNanos;
+    private final CompletableFuture<GrpcStatus> ended;
+
+    @Nullable
+    ResponseWriter writer;
+
+    private ClientMemory memory;
+    /** Accounts for the request as long as a step refers to it. */
+    private MemoryBudgets.@Nullable Reservation requestMemory;
+
+    private @Nullable Client client;
+    private @Nullable AuthChecks permissions;
     private boolean blocking;
 
-    private Call(
-            RequestProcessor processor, Operation operation, Caller caller, Observers observers, @Nullable Call root) {
-        super(processor, operation, caller, observers, root);
+    Call(RequestProcessor processor, Operation operation, Caller caller, Observers observers, @Nullable Call root) {
+        this.processor = processor;
+        this.operation = operation;
+        this.policy = operation.policy();
+        this.caller = caller;
+        this.observers = observers;
         this.root = root == null ? this : root;
+        this.ended = root == null ? new CompletableFuture<>() : root.ended;
+        this.times = root == null ? new CallTimes() : root.times;
+        this.startNanos = root == null ? nanoTime() - caller.origin().queuedNanos() : root.startNanos;
+        this.memory = root == null ? clientMemory() : root.memory;
     }
 
     /** Creates a call that the member makes itself. No metric and no listener sees it. */
@@ -78,272 +93,34 @@ public final class Call extends CallContext {
         return call;
     }
 
-    // The steps, in order.
-
-    /** Step 1: creates the call of a client. It has failed already if this member cannot serve it (spec O-1). */
-    static <Q extends Message> Call accept(RequestProcessor processor, RpcMethod<Q> method, Q request, Caller caller) {
-        Operation operation;
-        RequestException malformedMetadata = null;
-        try {
-            operation = method.operation().apply(request, caller);
-        } catch (RequestException e) {
-            operation = method.operation().apply(request, Caller.MEMBER);
-            malformedMetadata = e;
-        }
-        var call = new Call(processor, operation, caller, Observers.start(processor, method, request, caller), null);
-        if (caller.origin().queuedNanos() > 0) call.onDequeued(caller.origin().queuedNanos());
-        var refusal = call.refusal();
-        if (malformedMetadata != null) call.fail(RpcException.of(malformedMetadata));
-        else if (refusal != null) call.fail(refusal);
-        return call;
+    /** Returns what the steps produce for whoever has started them. */
+    CompletableFuture<Object> result() {
+        return result;
     }
 
-    private @Nullable EtcdError refusal() {
-        boolean needsVoter =
-                switch (policy.servedBy()) {
-                    case VOTERS -> true;
-                    case READERS -> !processor.settings().learnerReads();
-                    case ALL, ALL_WITHOUT_QUORUM -> false;
-                };
-        if (needsVoter && member().isManualLearner()) return EtcdError.NOT_SUPPORTED_FOR_LEARNER; // spec M-14
-        var outOfService = serviceError();
-        if (outOfService != null) return outOfService;
-        if (!caller.apiVersionIsUtf8()) return EtcdError.INVALID_CLIENT_API_VERSION;
-        return caller.requireLeader() && !member().status().hasLeader() ? EtcdError.NO_LEADER : null; // spec MD-2
-    }
+    // Nested calls.
 
-    /** Runs the remaining steps of a unary call. The future fails only with {@link RpcException}. */
-    <T> CompletableFuture<T> serve(Function<ResponseBody, T> responseEncoder) {
-        encoder = responseEncoder;
-        return start(() -> reserveMemory(operation.request()));
+    Call nested(Operation other, Caller as) {
+        return new Call(processor, other, as, observers, root);
     }
 
     /**
-     * Runs steps 2 to 4 for a streaming call, and completes when it is admitted. Each of its requests then becomes a nested call.
-     *
-     * @param waiting the request that the stream holds while its token is verified; null if the token needs no verification
+     * Runs another operation for the same caller, with all its checks. Its response must be small. Dependent stages may run on the
+     * applier's thread, and must not block.
      */
-    CompletableFuture<?> admitStream(@Nullable Message waiting) {
-        return start(waiting == null ? this::admit : () -> reserveMemory(waiting));
+    public <R extends Message> CompletableFuture<R> execute(Operation other, Class<R> responseType) {
+        return new CallSteps(nested(other, caller)).serveNested(responseType);
     }
 
-    /** Step 2: holds the memory of the request until there is a response. */
-    private void reserveMemory(Message request) {
-        if (hasEnded()) return;
-        if (tryReserve(request)) verifyToken();
-        else fail(RpcException.noMemory());
+    /** Like {@link #execute(Operation, Class)}, for a user whose token need not be valid any more. */
+    public <R extends Message> CompletableFuture<R> executeAs(AuthInfo user, Operation other, Class<R> responseType) {
+        var trusted = Caller.of(caller.origin(), new Caller.Credentials.Trusted(user));
+        return new CallSteps(nested(other, trusted)).serveNested(responseType);
     }
 
-    /**
-     * Step 3: checks the signature of a JWT that is not cached, on a pool. Until then the call uses the share of its certificate or
-     * address, so that a flood of invalid tokens delays only itself.
-     */
-    private void verifyToken() {
-        if (!processor.authenticator().needsVerification(caller)) {
-            admit();
-            return;
-        }
-        runOn(Work.VERIFY, () -> {
-            processor.authenticator().verify(caller);
-            identifyAgain();
-            admit();
-        });
-    }
-
-    /** Step 4: shows the call to the {@link CallListener}s, which may reject it or make it wait. */
-    private void admit() {
-        var wait = observers.admit(this);
-        if (wait == null) onAdmitted();
-        else after(wait.thenRunAsync(() -> {}, processor.system().executionContext()), done -> onAdmitted());
-    }
-
-    private void onAdmitted() {
-        if (hasEnded() || observers.isStream()) {
-            releaseRequest();
-            if (!hasEnded()) result.complete(Done.getInstance());
-        } else {
-            validate();
-        }
-    }
-
-    /** Step 5: rejects a request that is malformed in any state. */
-    private void validate() {
-        RequestException.throwIfError(serviceError());
-        operation.validate(isNested() ? NO_LIMITS : processor.settings().limits());
-        authorize();
-    }
-
-    /**
-     * Step 6: waits until the member's state is as recent as the operation needs, and checks the permissions in that state. A member
-     * may lag behind a new token or a new permission, so it catches up before it rejects a token or a write.
-     */
-    private void authorize() {
-        if (policy.consistency() != Consistency.SERIALIZABLE) {
-            awaitReadIndex(policy.consistency(), this::authorizeNow);
-            return;
-        }
-        try {
-            permissions();
-        } catch (RequestException denied) {
-            if (isWrite() && denied.error() != EtcdError.INVALID_AUTH_TOKEN)
-                awaitReadIndex(Consistency.REPLICATED, this::authorizeNow);
-            else after(awaitToken(), done -> authorizeNow());
-            return;
-        }
-        awaitFeature(VERSION_POLLS);
-    }
-
-    private void authorizeNow() {
-        permissions();
-        awaitFeature(VERSION_POLLS);
-    }
-
-    /**
-     * Step 7: requires that all members support the operation. A new, restored or upgraded cluster needs a moment to decide its
-     * version, so this polls for a while.
-     */
-    private void awaitFeature(int pollsLeft) {
-        var feature = policy.feature() == Feature.ETCD && hasRequestId() ? Feature.EXTENSIONS : policy.feature();
-        if (feature == Feature.ETCD || member().state().members().allows(feature)) {
-            schedule();
-            return;
-        }
-        EtcdError.NOT_CAPABLE.throwIf(pollsLeft == 0 || someMemberLacks(feature));
-        after(processor.delay(VERSION_POLL_INTERVAL), done -> awaitFeature(pollsLeft - 1));
-    }
-
-    /** Returns whether the cluster has decided its version, and some member is not known to support the feature. */
-    private boolean someMemberLacks(Feature feature) {
-        var member = member();
-        var members = member.state().members();
-        if (members.version() == null) return false;
-        return members.all().stream().anyMatch(each -> {
-            var version = each.getID() == member.memberId()
-                    ? member.state().serverVersion()
-                    : member.connections().versionOf(each.getID());
-            return version == null || !version.has(feature);
-        });
-    }
-
-    /**
-     * Step 8: waits for the call's turn. A command needs room in the log, and the {@link Proposer} checks the alarms for it. Any other
-     * operation needs a thread, unless it is a lookup.
-     */
-    private void schedule() {
-        if (operation instanceof Command command) {
-            after(processor.proposer().awaitRoom(command, this), permit -> {
-                logPermit = permit;
-                execute(Work.LOOKUP);
-            });
-        } else {
-            RequestException.throwIfError(member().state().alarms().check(policy.blockedBy()));
-            var work = operation.cost(state()).work();
-            runOn(work, () -> execute(work));
-        }
-    }
-
-    /** Step 9: does the work, which ends with {@link #complete} or {@link #completeExceptionally}. */
-    private void execute(Work work) {
-        switch (operation) {
-            case StreamOperation stream when opensStream -> result.complete(stream.open(this));
-            case Command command -> processor.proposer().propose(command, this, Objects.requireNonNull(logPermit));
-            case Query query -> new QueryRunner(query, this).start();
-            case Procedure procedure -> {
-                long begin = nanoTime();
-                var response = procedure.execute(this);
-                if (work != Work.LOOKUP) times.add(CallTimes.Phase.READ, nanoTime() - begin);
-                after(response, message -> complete(body(message)));
-            }
-            default -> throw new IllegalArgumentException(operation.getClass() + " has no single response");
-        }
-    }
-
-    /**
-     * Ends the steps with a response. This often runs on the applier's thread, for which all writes wait, so a small response moves to
-     * the event loop of its connection. A large one stays on the pool that has read it, because it would hold up other connections.
-     */
-    void complete(ResponseBody body) {
-        var eventLoop = caller.origin().eventLoop();
-        if (isNested()) run(() -> result.complete(encoder.apply(body)));
-        else if (eventLoop != null && body.sizeBytes() <= MAX_ENCODED_ON_LOOP_BYTES)
-            eventLoop.execute(() -> respond(body));
-        else respond(body);
-    }
-
-    /** Step 10: encodes the response and ends the call. From here on the response holds the memory, in place of the request. */
-    private void respond(ResponseBody body) {
-        releaseRequest();
-        if (remainingNanos() < 0) fail(EtcdError.DEADLINE_EXCEEDED);
-        try {
-            if (!hasEnded()) {
-                body.resize(body.sizeBytes());
-                var encoded = encoder.apply(body);
-                if (end(GrpcStatus.OK, body) && result.complete(encoded)) return;
-            }
-        } catch (Throwable e) {
-            fail(responseErrors().apply(e));
-        }
-        body.close();
-    }
-
-    /** Ends the steps with a failure. */
-    void completeExceptionally(Throwable failure) {
-        if (logPermit != null) logPermit.release(false, 0);
-        if (isNested()) {
-            result.completeExceptionally(failure);
-        } else {
-            releaseRequest();
-            fail(clientError(failure));
-        }
-    }
-
-    // How a step leads to the next.
-
-    @SuppressWarnings("unchecked") // each caller knows what its steps produce
-    private <T> CompletableFuture<T> start(Runnable firstStep) {
-        run(firstStep);
-        return (CompletableFuture<T>) result;
-    }
-
-    /** Runs a step on this thread. If it throws, the steps end with that failure. */
-    void run(Runnable step) {
-        try {
-            step.run();
-        } catch (Throwable e) {
-            completeExceptionally(e);
-        }
-    }
-
-    /** Runs a lookup at once, and other work on its pool when it is the client's turn. The step is dropped if the client goes. */
-    void runOn(Work work, Runnable step) {
-        if (work == Work.LOOKUP) {
-            step.run();
-            return;
-        }
-        var ran = processor.scheduler().submit(this, work, () -> {
-            run(step);
-            return Done.getInstance();
-        });
-        after(ran, done -> {});
-    }
-
-    /** Runs a step with the value of a stage. If the stage fails, the steps end with that failure. */
-    <T> void after(CompletionStage<T> stage, Consumer<T> step) {
-        var future = stage.toCompletableFuture();
-        if (future.state() == Future.State.SUCCESS) {
-            step.accept(future.resultNow());
-            return;
-        }
-        future.handle((value, failure) -> {
-            if (failure == null) run(() -> step.accept(value));
-            else completeExceptionally(failure);
-            return null;
-        });
-    }
-
-    /** Runs a step once this member has applied everything that was committed before (spec RG-1). */
-    void awaitReadIndex(Consistency consistency, Runnable step) {
-        ReadIndexWait.start(this, consistency, () -> run(step), this::completeExceptionally);
+    /** Throws {@link RequestException} unless the caller may make this request now. */
+    public void authorize(Operation other) {
+        nested(other, caller).permissions();
     }
 
     // The end of the client's call.
@@ -363,7 +140,7 @@ public final class Call extends CallContext {
     }
 
     /** Every call ends here. Returns false if it had ended before. */
-    private boolean end(GrpcStatus status, @Nullable ResponseBody unaryResponse) {
+    boolean end(GrpcStatus status, @Nullable ResponseBody unaryResponse) {
         if (!ended.complete(status)) return false;
         observers.end(root, status, unaryResponse);
         return true;
@@ -389,60 +166,267 @@ public final class Call extends CallContext {
         return blocking;
     }
 
-    private RpcException clientError(Throwable failure) {
-        var error = RpcException.of(failure);
-        if (error.is(EtcdError.TOO_MANY_REQUESTS) && isAbandoned())
-            return new RpcException(GrpcStatus.CONTEXT_CANCELED);
-        return policy.audit() == Operation.AuditKind.LOCK ? error.asLockError() : error;
-    }
-
     /** Maps a failure to send the response. After a write, any other error would imply that the write was not applied. */
     Function<Throwable, RpcException> responseErrors() {
         Function<Throwable, RpcException> logged = RpcException::of;
         return isWrite() ? logged.andThen(cause -> new RpcException(EtcdError.RESPONSE_DROPPED)) : logged;
     }
 
-    // Nested calls.
+    boolean hasEnded() {
+        return ended.isDone();
+    }
 
-    private Call nested(Operation other, Caller as) {
-        return new Call(processor, other, as, observers, root);
+    /** Runs the action when the client's call has ended, in whatever way. */
+    public void onClose(Runnable action) {
+        ended.thenRun(action);
+    }
+
+    /** Runs the action if the client's call ends with an error. */
+    void onFailure(Consumer<RpcException> action) {
+        ended.thenAccept(status -> {
+            if (!status.equals(GrpcStatus.OK)) action.accept(new RpcException(status));
+        });
+    }
+
+    /** Frees the memory of a response stream. Its last messages may wait in the transport after the call has ended. */
+    public void releaseWhenSent(Runnable release) {
+        var lifetime = caller.origin().lifetime();
+        onClose(lifetime == null ? release : () -> lifetime.released().thenRun(release));
+    }
+
+    // The responses of a streaming call.
+
+    /** Shows a response to the observers. Throws if the member must not send it. */
+    void beforeSending(ResponseBody response) {
+        if (member().state().isCorrupt()) throw new RpcException(EtcdError.STORE_CORRUPT);
+        observers.onResponse(response);
     }
 
     /**
-     * Runs another operation for the same caller, with all its checks. Its response must be small. Dependent stages may run on the
-     * applier's thread, and must not block.
+     * Writes responses to the client's connection on this thread, instead of emitting them from the call's source.
+     *
+     * @return see {@link ResponseWriter#write}; null if the transport takes responses only from the source
      */
-    public <R extends Message> CompletableFuture<R> execute(Operation other, Class<R> responseType) {
-        return nested(other, caller).serveNested(responseType);
+    public @Nullable CompletableFuture<Void> tryWrite(List<ResponseBody> batch) {
+        if (writer == null) return null;
+        try {
+            // This failure may reach the client before that of the call does, so it must have the same status.
+            if (hasEnded()) throw new RpcException(ended.resultNow());
+            batch.forEach(this::beforeSending);
+            return writer.write(batch);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
-    /** Like {@link #execute(Operation, Class)}, for a user whose token need not be valid any more. */
-    public <R extends Message> CompletableFuture<R> executeAs(AuthInfo user, Operation other, Class<R> responseType) {
-        var trusted = Caller.of(caller.origin(), new Caller.Credentials.Trusted(user));
-        return nested(other, trusted).serveNested(responseType);
+    // The caller.
+
+    /** Returns the client and its metadata. */
+    public Caller caller() {
+        return caller;
     }
 
-    private <R extends Message> CompletableFuture<R> serveNested(Class<R> responseType) {
-        encoder = body -> body.toSmall(responseType);
-        return start(this::validate);
+    /** Returns whose share the call uses. */
+    public Client client() {
+        var known = root.client;
+        if (known == null) {
+            known = processor.client(root.caller);
+            root.client = known;
+        }
+        return known;
     }
 
-    /** Runs a {@link StreamOperation} for the same caller, with all its checks, and returns its responses. */
-    Source<ResponseBody, NotUsed> open(StreamOperation stream) {
-        var call = nested(stream, caller);
-        call.opensStream = true;
-        if (!call.tryReserve(stream.request())) return Source.failed(RpcException.noMemory());
-        var opened = call.<Source<ResponseBody, NotUsed>>start(call::validate).handle((responses, failure) -> {
-            // The request is held until now even if the client has gone. An endless stream has a budget of its own.
-            if (stream.isEndless()) call.releaseRequest();
-            else onClose(call::releaseRequest);
-            return failure == null ? responses : Source.<ResponseBody>failed(call.clientError(failure));
-        });
-        return Source.completionStageSource(opened).mapMaterializedValue(stage -> NotUsed.getInstance());
+    /** Returns the user, or else the name in the certificate; null if there is neither, or if the token is invalid. */
+    public @Nullable String userName() {
+        return processor.authenticator().userName(caller);
     }
 
-    /** Throws {@link RequestException} unless the caller may make this request now. */
-    public void authorize(Operation other) {
-        nested(other, caller).permissions();
+    /** Authorizes the operation, unless no user or role has changed since the last time, and returns the permissions. */
+    public Permissions permissions() {
+        var checked = permissions;
+        if (checked != null && checked.auth() == member().state().auth()) return checked;
+        var mode = policy.audit() == Operation.AuditKind.READ ? AuthChecks.Mode.CURRENT_REVISION : AuthChecks.Mode.FULL;
+        checked = checkPermissions(operation instanceof Command ? AuthChecks.Mode.PRELIMINARY : mode);
+        permissions = checked;
+        return checked;
+    }
+
+    /** Authorizes the operation in the current state, and returns the permissions. */
+    AuthChecks checkPermissions(AuthChecks.Mode mode) {
+        boolean forStatus = policy.priority() == Priority.STATUS;
+        var checks = processor.authenticator().permissions(caller, forStatus, mode, this::onIdentified);
+        if (checks.auth().enabled()) operation.authorize(checks, state());
+        return checks;
+    }
+
+    /** Saves {@link #client} a second validation of the token, and corrects it if this member did not know the token at first. */
+    private void onIdentified(AuthInfo identity) {
+        if (caller.credentials() instanceof Caller.Credentials.Presented
+                && !identity.user().isEmpty()) root.client = new Client(Client.Kind.USER, identity.user());
+    }
+
+    /** Completes once this member can validate the caller's token, which another member may have issued a moment ago. */
+    public CompletableFuture<?> awaitToken() {
+        var known = new CompletableFuture<Done>();
+        Runnable complete = () -> known.complete(Done.getInstance());
+        if (!processor.authenticator().isTokenAhead(caller)) complete.run();
+        else ReadIndexWait.start(this, Consistency.LINEARIZABLE, complete, known::completeExceptionally);
+        return known;
+    }
+
+    // Memory.
+
+    /** Returns the caller's share of a memory budget. */
+    public ConnectionShare memory(Budget budget) {
+        return memory.of(budget);
+    }
+
+    /** Returns an empty reservation for a long-lived call, which must be closed. Each denial is counted and logged as this limit. */
+    public MemoryBudgets.Reservation reserve(Budget budget, Limit limit) {
+        var limits = processor.limits();
+        Object address = Objects.requireNonNullElse(caller.origin().address(), "");
+        return memory(budget).reserve(deniedBytes -> limits.onExceeded(limit, address));
+    }
+
+    ResponseBody body(Message response) {
+        return new MessageBody(response, memory(Budget.REPLIES).reserve());
+    }
+
+    /** Moves the call to the share of the user whose token has just been verified. */
+    void identifyAgain() {
+        client = null;
+        memory = clientMemory();
+    }
+
+    /** If the transport has found the user, the token is not validated again for this. */
+    private ClientMemory clientMemory() {
+        var view = Objects.requireNonNullElse(caller.origin().memory(), processor.memory());
+        var owner = view.client() instanceof Client known && known.kind() == Client.Kind.USER ? known : client();
+        return view.forClient(owner, policy.priority().isPrivileged());
+    }
+
+    /**
+     * Takes over the memory with which the transport has admitted the request, and so does not wait for any. A request that was not
+     * admitted, or that is larger than its body suggested, gets memory only if there is some.
+     */
+    boolean tryReserve(Message request) {
+        var reservation = caller.requestMemory(memory);
+        requestMemory = reservation;
+        long bytes = CALL_BYTES + request.getSerializedSize();
+        // The transport can only guess the number of operations, so a txn returns what it does not need.
+        boolean reserved = request instanceof TxnRequest txn
+                ? reservation.tryResize(bytes + Txn.operations(txn) * OPERATION_BYTES)
+                : reservation.tryGrowTo(bytes);
+        if (!reserved) reservation.close();
+        return reserved || policy.priority() == Priority.STATUS;
+    }
+
+    void releaseRequest() {
+        if (requestMemory != null) requestMemory.close();
+    }
+
+    // Scheduling.
+
+    /** Returns the executor for a step that reads the store. Tasks run in fair order, and are never dropped. */
+    public Executor executor(Work work) {
+        return processor.scheduler().executor(this, work);
+    }
+
+    @Override
+    public Flow flow() {
+        return new Flow(root.policy.priority(), client(), caller.connection());
+    }
+
+    @Override
+    public long remainingNanos() {
+        return caller.deadlineNanos() == 0
+                ? Long.MAX_VALUE
+                : caller.deadlineNanos() - state().clock().clientNanoTime();
+    }
+
+    /** A nested command is never abandoned, because it may undo an earlier one. */
+    @Override
+    public boolean isAbandoned() {
+        if (isNested() && operation instanceof Command) return false;
+        var lifetime = caller.origin().lifetime();
+        return hasEnded() || (lifetime != null && lifetime.closed().isDone());
+    }
+
+    @Override
+    public void onDequeued(long waitedNanos) {
+        times.add(CallTimes.Phase.QUEUE, waitedNanos);
+        processor.metrics().recordQueued(root.policy.priority(), waitedNanos);
+    }
+
+    // The operation and its member.
+
+    /** Returns what the call does. For a streaming call, it is the operation of an empty request. */
+    public Operation operation() {
+        return operation;
+    }
+
+    public Operation.Policy policy() {
+        return policy;
+    }
+
+    public MemberApi member() {
+        return processor.member();
+    }
+
+    /** Returns the applied state. Do not keep it, because a snapshot replaces it. */
+    public State state() {
+        return member().state().current();
+    }
+
+    /** Returns the processor, for its settings and for what all calls share. */
+    public RequestProcessor processor() {
+        return processor;
+    }
+
+    public Observers observers() {
+        return observers;
+    }
+
+    /** Returns when the client's request arrived, on the member's clock. */
+    public long startNanos() {
+        return startNanos;
+    }
+
+    /** Returns where the time of the client's call has gone so far. */
+    public CallTimes times() {
+        return times;
+    }
+
+    boolean isNested() {
+        return root != this;
+    }
+
+    long nanoTime() {
+        return state().clock().nanoTime();
+    }
+
+    boolean isWrite() {
+        return policy.idempotence() != Operation.Idempotence.READ_ONLY;
+    }
+
+    /** Returns the error if the member is out of service for this call. An operator can still administer a full member. */
+    @Nullable
+    EtcdError serviceError() {
+        if (policy.priority() == Priority.STATUS) return null;
+        var error = member().serviceError();
+        return error == EtcdError.MEMBER_NO_SPACE && root.policy.priority() == Priority.ADMIN ? null : error;
+    }
+
+    /** Returns whether the client has sent a request ID, and this is its command, for which the ID counts. */
+    boolean hasRequestId() {
+        return caller.requestId() != null && !isNested() && policy.idempotence() == Operation.Idempotence.DEDUPLICATED;
+    }
+
+    @Nullable
+    RequestId requestId() {
+        if (!hasRequestId()) return null;
+        var id = RequestId.parse(Objects.requireNonNull(caller.requestId()));
+        EtcdError.REQUEST_ID_INVALID.throwIf(id == null);
+        return id;
     }
 }

@@ -59,14 +59,14 @@ final class Proposer {
     }
 
     /** A command that takes long to apply also takes long to check, so it is checked on a pool. */
-    void propose(Command command, Call call, LogAdmission.Permit permit) {
-        var proposal = new Proposal(command, call, permit, 1);
+    void propose(Command command, Call call, CallSteps steps, LogAdmission.Permit permit) {
+        var proposal = new Proposal(command, call, steps, permit, 1);
         boolean verifies = mayLackCopies() && command.readsRecords(call.state());
         if (!permit.isLong() && !verifies) {
             proposal.checkSpace();
             return;
         }
-        call.runOn(permit.isLong() ? Work.PAGE : Work.READ, () -> {
+        steps.runOn(permit.isLong() ? Work.PAGE : Work.READ, () -> {
             if (permit.isLong()) command.requireBoundedWork(call.state());
             if (verifies) member.state().verifyRecords(proposal.command, proposal.entry, call.permissions());
             proposal.checkSpace();
@@ -113,6 +113,7 @@ final class Proposer {
         private final Command asSent;
         private final Command command;
         private final Call call;
+        private final CallSteps steps;
         private final LogAdmission.Permit permit;
         private final int attempt;
         private final InternalRaftRequest entry;
@@ -121,12 +122,13 @@ final class Proposer {
         /** The time that the applier spent on the command, even if it rejected it; -1 until then. */
         private long applyNanos = -1;
 
-        Proposal(Command asSent, Call call, LogAdmission.Permit permit, int attempt) {
+        Proposal(Command asSent, Call call, CallSteps steps, LogAdmission.Permit permit, int attempt) {
             this.permit = permit;
             this.asSent = asSent;
             this.command =
                     asSent.withLease(Proposer.this::newLeaseId, member.state().minLeaseTtlSeconds());
             this.call = call;
+            this.steps = steps;
             this.attempt = attempt;
             var user = call.permissions().identity();
             var built = InternalRaftRequest.newBuilder()
@@ -185,7 +187,7 @@ final class Proposer {
 
         /** A retry of an applied command needs nothing. Catches up first, so that no rejection is based on a stale state. */
         private void unlessRetry(Runnable reject) {
-            call.awaitReadIndex(Operation.Consistency.REPLICATED, () -> {
+            steps.awaitReadIndex(Operation.Consistency.REPLICATED, () -> {
                 if (member.state().hasResult(entry)) {
                     cost = Cost.LOOKUP;
                     submit();
@@ -202,16 +204,16 @@ final class Proposer {
          */
         private void rejectForSpace() {
             permit.release(false, 0);
-            call.runOn(Work.PAGE, () -> {
+            steps.runOn(Work.PAGE, () -> {
                 RequestException.throwIfError(
                         member.state().alarms().check(call.policy().blockedBy()));
                 var caller = call.checkPermissions(AuthChecks.Mode.FULL);
                 boolean exempt = !member.state().mayRaiseAlarm(command, entry, caller);
                 EtcdError.NO_SPACE.throwIf(
                         exempt || member.isReplica() || call.policy().priority() == Priority.BULK);
-                call.after(
+                steps.after(
                         raiseAlarm(cost),
-                        raised -> call.completeExceptionally(new RequestException(EtcdError.NO_SPACE)));
+                        raised -> steps.completeExceptionally(new RequestException(EtcdError.NO_SPACE)));
             });
         }
 
@@ -234,12 +236,12 @@ final class Proposer {
         public void complete(Outcome outcome) {
             leaveLog();
             switch (outcome) {
-                case Outcome.Success(var message) -> call.complete(call.body(message));
+                case Outcome.Success(var message) -> steps.complete(call.body(message));
                 case Outcome.Failure(var error, var detail) -> {
                     if (error == EtcdError.AUTH_OLD_REVISION
                             && attempt < AUTH_ATTEMPTS
                             && !entry.getHeader().getUsername().isEmpty()) retry();
-                    else call.completeExceptionally(new RequestException(error, detail));
+                    else steps.completeExceptionally(new RequestException(error, detail));
                 }
             }
         }
@@ -258,8 +260,8 @@ final class Proposer {
         }
 
         private void retry() {
-            encoding.execute(() -> call.run(() -> {
-                var again = new Proposal(asSent, call, permit, attempt + 1);
+            encoding.execute(() -> steps.run(() -> {
+                var again = new Proposal(asSent, call, steps, permit, attempt + 1);
                 again.cost = cost;
                 again.submit();
             }));
@@ -271,7 +273,7 @@ final class Proposer {
             leaveLog();
             var cached = deferred.readIfCached();
             if (cached != null && !ReplyMemory.isNeeded(call, cached.getSerializedSize()))
-                return () -> call.complete(call.body(cached));
+                return () -> steps.complete(call.body(cached));
             var work = Work.of(deferred);
             var memory = new ReplyMemory(call);
             Supplier<CompletableFuture<ResponseBody>> read;
@@ -286,8 +288,8 @@ final class Proposer {
             return () -> CompletableFuture.supplyAsync(read, call.executor(work))
                     .thenCompose(body -> body)
                     .whenComplete((body, failure) -> {
-                        if (failure == null) call.complete(body);
-                        else call.completeExceptionally(call.responseErrors().apply(failure));
+                        if (failure == null) steps.complete(body);
+                        else steps.completeExceptionally(call.responseErrors().apply(failure));
                     });
         }
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Executes an authorized query, and completes its call. A query finds its keys in the index first. If their records are few and cached,
  * it reads them on the same thread, which may be an event loop. Otherwise it reads them on a pool.
  */
-record QueryRunner(Query query, Call call) {
+record QueryRunner(Query query, Call call, CallSteps steps) {
     void start() {
         if (query instanceof Query.WithWorkingMemory) {
             var memory = new ReplyMemory(call);
@@ -39,7 +39,7 @@ record QueryRunner(Query query, Call call) {
             step.run();
             return Done.getInstance();
         });
-        call.after(ran, done -> {});
+        steps.after(ran, done -> {});
     }
 
     /** @param memory the working memory, or the memory for which an earlier attempt has waited; null if there is neither */
@@ -59,7 +59,7 @@ record QueryRunner(Query query, Call call) {
             evaluate(memory); // A user or a role has changed during the read (spec A-24).
         } else if (stored != null) {
             if (memory != null) memory.reservation().close();
-            call.runOn(Work.of(stored), () -> readRecords(stored));
+            steps.runOn(Work.of(stored), () -> readRecords(stored));
         } else {
             record(true, startNanos);
             respond(result.response(), memory);
@@ -73,9 +73,9 @@ record QueryRunner(Query query, Call call) {
     }
 
     private void respond(Message response, @Nullable ReplyMemory memory) {
-        if (memory != null) call.complete(memory.read(response.getSerializedSize(), () -> response));
+        if (memory != null) steps.complete(memory.read(response.getSerializedSize(), () -> response));
         else if (ReplyMemory.isNeeded(call, response.getSerializedSize())) reserveAndRespond(response);
-        else call.complete(call.body(response));
+        else steps.complete(call.body(response));
     }
 
     /** If there is no memory for the response, it is dropped, and the query is evaluated again when there is some. */
@@ -103,10 +103,10 @@ record QueryRunner(Query query, Call call) {
             read = CompletableFuture.failedFuture(e);
         }
         if (!read.isCompletedExceptionally()) record(true, startNanos);
-        read.whenComplete((body, failure) -> call.run(() -> {
-            if (failure == null) call.complete(body);
+        read.whenComplete((body, failure) -> steps.run(() -> {
+            if (failure == null) steps.complete(body);
             else if (isOutdated(stored, failure)) start();
-            else call.completeExceptionally(failure);
+            else steps.completeExceptionally(failure);
         }));
     }
 

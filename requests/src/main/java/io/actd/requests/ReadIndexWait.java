@@ -8,14 +8,14 @@ import java.util.function.Consumer;
 
 /** Waits until this member has applied everything that was committed before (spec RG-1). It tries once more if the leader changes. */
 final class ReadIndexWait implements ReadTask {
-    private final CallContext call;
+    private final Call call;
     private final Consistency consistency;
     private final Runnable onReady;
     private final Consumer<Throwable> onFailure;
     private final long startNanos;
     private boolean retried;
 
-    private ReadIndexWait(CallContext call, Consistency consistency, Runnable onReady, Consumer<Throwable> onFailure) {
+    private ReadIndexWait(Call call, Consistency consistency, Runnable onReady, Consumer<Throwable> onFailure) {
         this.call = call;
         this.consistency = consistency;
         this.onReady = onReady;
@@ -24,7 +24,7 @@ final class ReadIndexWait implements ReadTask {
     }
 
     /** Calls one of the two actions, usually on an actor's thread. They must neither block nor throw. */
-    static void start(CallContext call, Consistency consistency, Runnable onReady, Consumer<Throwable> onFailure) {
+    static void start(Call call, Consistency consistency, Runnable onReady, Consumer<Throwable> onFailure) {
         call.member().linearizableRead(new ReadIndexWait(call, consistency, onReady, onFailure));
     }
 

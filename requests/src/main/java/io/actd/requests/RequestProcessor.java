@@ -24,7 +24,7 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * The entry for every request of a member, whatever transport it came from. It starts a {@link Call} for each request, and holds what
+ * The entry for every request of a member, whatever transport it came from. It runs {@link CallSteps} for each request, and holds what
  * the calls share.
  *
  * <p>Thread-safe. No method blocks. Futures and sources fail only with {@link RpcException}.
@@ -83,14 +83,14 @@ public final class RequestProcessor {
      */
     public <Q extends Message, T> CompletableFuture<T> serve(
             RpcMethod<Q> method, Q request, Caller caller, Function<ResponseBody, T> encoder) {
-        return Call.accept(this, method, request, caller).serve(encoder);
+        return new CallSteps(CallSteps.accept(this, method, request, caller)).serve(encoder);
     }
 
     /** Like {@code serve}, for a client that does not enforce the deadline that it sends. A timer then fails the call. */
     public <Q extends Message, T> CompletableFuture<T> serveUntilDeadline(
             RpcMethod<Q> method, Q request, Caller caller, Function<ResponseBody, T> encoder) {
-        var call = Call.accept(this, method, request, caller);
-        var response = call.serve(encoder);
+        var call = CallSteps.accept(this, method, request, caller);
+        var response = new CallSteps(call).serve(encoder);
         failAtDeadline(call);
         return response;
     }
@@ -102,7 +102,7 @@ public final class RequestProcessor {
      */
     public <Q extends Message> Source<ResponseBody, NotUsed> serve(
             RpcMethod<Q> method, Source<Q, NotUsed> requests, Caller caller) {
-        return serveStream(method, requests, Call.accept(this, method, method.prototype(), caller));
+        return serveStream(method, requests, CallSteps.accept(this, method, method.prototype(), caller));
     }
 
     /**
@@ -111,7 +111,7 @@ public final class RequestProcessor {
      */
     public <Q extends Message> Function<ResponseWriter, Source<Void, NotUsed>> serveToWriter(
             RpcMethod<Q> method, Source<Q, NotUsed> requests, Caller caller) {
-        var call = Call.accept(this, method, method.prototype(), caller);
+        var call = CallSteps.accept(this, method, method.prototype(), caller);
         var responses = serveStream(method, requests, call);
         return writer -> {
             call.writer = writer;
@@ -122,11 +122,11 @@ public final class RequestProcessor {
     private <Q extends Message> Source<ResponseBody, NotUsed> serveStream(
             RpcMethod<Q> method, Source<Q, NotUsed> requests, Call call) {
         if (call.hasEnded() || !authenticator.needsVerification(call.caller()))
-            return requests.via(respondWhen(call.admitStream(null), method, call))
+            return requests.via(respondWhen(new CallSteps(call).admitStream(null), method, call))
                     .via(new StreamLifecycle(call));
         // The transport no longer accounts for a request that has arrived completely, so the call does while it waits.
         return requests.flatMapPrefix(1, first -> {
-                    var admitted = call.admitStream(Iterables.getFirst(first, method.prototype()));
+                    var admitted = new CallSteps(call).admitStream(Iterables.getFirst(first, method.prototype()));
                     return Flow.<Q>create().prepend(Source.from(first)).via(respondWhen(admitted, method, call));
                 })
                 .via(new StreamLifecycle(call));
@@ -148,8 +148,8 @@ public final class RequestProcessor {
         var missing = GrpcStatus.internal("grpc: received no request message");
         return requests.orElse(Source.lazySource(() -> Source.<Q>failed(new RpcException(missing))))
                 .take(1)
-                .flatMapConcat(request ->
-                        call.open((StreamOperation) method.operation().apply(request, call.caller())));
+                .flatMapConcat(request -> CallSteps.open(
+                        call, (StreamOperation) method.operation().apply(request, call.caller())));
     }
 
     private static <Q extends Message> Flow<Q, Q, NotUsed> observed(Observers observers) {
@@ -171,14 +171,14 @@ public final class RequestProcessor {
      * @param term the only term in which this member may append a command, as its leader; 0 for any
      */
     public <R extends Message> CompletableFuture<R> call(Operation operation, long term, Class<R> responseType) {
-        return Call.ofMember(this, operation, self, term).serve(body -> body.toSmall(responseType));
+        return new CallSteps(Call.ofMember(this, operation, self, term)).serve(body -> body.toSmall(responseType));
     }
 
     /** Like {@link #call}, for a stream. Each materialization is a new call. */
     public Source<ResponseBody, NotUsed> stream(StreamOperation operation) {
         return Source.single(operation).flatMapConcat(same -> {
             var call = Call.ofMember(this, operation, self, 0);
-            return call.open(operation).via(new StreamLifecycle(call));
+            return CallSteps.open(call, operation).via(new StreamLifecycle(call));
         });
     }
 
