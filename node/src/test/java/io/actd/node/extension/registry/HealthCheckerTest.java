@@ -1,7 +1,7 @@
-package io.actd.node.health;
+package io.actd.node.extension.registry;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
-import static io.actd.node.health.CheckedMember.await;
+import static io.actd.node.extension.registry.CheckedMember.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 

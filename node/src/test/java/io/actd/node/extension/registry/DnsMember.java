@@ -1,4 +1,4 @@
-package io.actd.node.dns;
+package io.actd.node.extension.registry;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static io.actd.extensions.registry.dns.Messages.answers;

@@ -1,6 +1,6 @@
-package io.actd.node.health;
+package io.actd.node.extension.registry;
 
-import static io.actd.node.health.CheckedMember.await;
+import static io.actd.node.extension.registry.CheckedMember.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.extensions.registry.health.HttpTarget;

@@ -1,4 +1,4 @@
-package io.actd.node.health;
+package io.actd.node.extension.registry;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
 

@@ -1,16 +1,14 @@
-package io.actd.node.health;
+package io.actd.extensions.registry.client;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.actd.extensions.registry.client.ListWatch;
-import io.actd.extensions.registry.client.Tenants;
-import io.actd.persistence.environment.Failpoints;
+import io.actd.grpc.TestServer;
 import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;
-import io.actd.testkit.MemberFlags;
-import io.actd.testkit.Ports;
+import io.actd.protocol.api.PutRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A handler that takes one update at a time from a real member. */
 class ListWatchTest {
-    private static CheckedMember member;
+    private static TestServer member;
 
     private record Delivery(ListWatch.Update update, CompletableFuture<Boolean> handled) {}
 
@@ -38,20 +36,20 @@ class ListWatchTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        member = new CheckedMember(
-                MemberFlags.of("m1", dir, "http://127.0.0.1:0", "http://127.0.0.1:" + Ports.free()), new Failpoints());
+        member = TestServer.start(dir);
     }
 
     @AfterAll
-    static void stop() {
+    static void stop() throws Exception {
         member.close();
     }
 
     @BeforeEach
     void follow() throws InterruptedException {
-        member.deletePrefix("/a/");
-        member.put("/a/listed", "", 0);
-        updates = new ListWatch(member.local(), List.of(copyFromUtf8("/a/")), true, () -> false).start(update -> {
+        deleteAll();
+        put("/a/listed", "");
+        var client = new LocalClient(member.processor(), () -> new Tenants(List.of()));
+        updates = new ListWatch(client, List.of(copyFromUtf8("/a/")), true, () -> false).start(update -> {
             var delivery = new Delivery(update, new CompletableFuture<>());
             deliveries.add(delivery);
             return delivery.handled();
@@ -67,14 +65,14 @@ class ListWatchTest {
 
     @Test
     void largeRevisionOrKey_arrivesInBoundedParts() throws InterruptedException {
-        for (int i = 0; i < 128; i++) member.put("/a/" + i, "", 0);
+        for (int i = 0; i < 128; i++) put("/a/" + i, "");
         for (int seen = 0; seen < 128; ) seen += nextIds().size();
 
-        member.deletePrefix("/a/");
+        deleteAll();
         assertEquals(128, nextIds().size());
         assertEquals(List.of("listed"), nextIds());
 
-        member.put("/a/" + "x".repeat(1_000_000), "", 0);
+        put("/a/" + "x".repeat(1_000_000), "");
         assertEquals(List.of("x".repeat(513)), nextIds());
     }
 
@@ -89,11 +87,11 @@ class ListWatchTest {
     /** If the changes were queued for the handler, the compaction would not affect it. */
     @Test
     void handlerLagsBehindACompaction_getsAnotherList() throws InterruptedException {
-        member.put("/a/watched", "", 0);
+        put("/a/watched", "");
         assertEquals(List.of("watched"), nextIds());
-        for (int i = 0; i < 20; i++) member.put("/a/large", "x".repeat(1_000_000), 0);
-        member.deletePrefix("/a/");
-        var compaction = CompactionRequest.newBuilder().setRevision(member.put("/a/last", "", 0));
+        for (int i = 0; i < 20; i++) put("/a/large", "x".repeat(1_000_000));
+        deleteAll();
+        var compaction = CompactionRequest.newBuilder().setRevision(put("/a/last", ""));
         KVGrpc.newBlockingStub(member.channel()).compact(compaction.build());
 
         while (next() instanceof ListWatch.Changes queued)
@@ -118,5 +116,18 @@ class ListWatchTest {
         var delivery = Objects.requireNonNull(deliveries.poll(30, TimeUnit.SECONDS), "no update");
         handled = delivery.handled();
         return delivery.update();
+    }
+
+    private static long put(String key, String value) {
+        var put = PutRequest.newBuilder().setKey(copyFromUtf8(key)).setValue(copyFromUtf8(value));
+        return KVGrpc.newBlockingStub(member.channel())
+                .put(put.build())
+                .getHeader()
+                .getRevision();
+    }
+
+    private static void deleteAll() {
+        var delete = DeleteRangeRequest.newBuilder().setKey(copyFromUtf8("/a/")).setRangeEnd(copyFromUtf8("/a0"));
+        KVGrpc.newBlockingStub(member.channel()).deleteRange(delete.build());
     }
 }

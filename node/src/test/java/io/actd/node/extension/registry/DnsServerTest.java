@@ -1,8 +1,8 @@
-package io.actd.node.dns;
+package io.actd.node.extension.registry;
 
 import static io.actd.extensions.registry.dns.Messages.answers;
-import static io.actd.node.dns.DnsMember.await;
-import static io.actd.node.dns.DnsMember.freeUrl;
+import static io.actd.node.extension.registry.DnsMember.await;
+import static io.actd.node.extension.registry.DnsMember.freeUrl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

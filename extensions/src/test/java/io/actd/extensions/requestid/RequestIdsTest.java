@@ -1,4 +1,4 @@
-package io.actd.node.extension;
+package io.actd.extensions.requestid;
 
 import static io.actd.grpc.TestCalls.login;
 import static io.actd.grpc.TestCalls.with;
@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.extensions.ExtensionServer;
-import io.actd.extensions.requestid.RequestIdExtension;
 import io.actd.extensions.timetravel.TimeTravelExtension;
 import io.actd.grpc.TestCalls;
 import io.actd.grpc.TestServer;

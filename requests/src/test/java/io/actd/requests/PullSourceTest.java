@@ -1,9 +1,8 @@
-package io.actd.grpc.call;
+package io.actd.requests;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.requests.PullSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,4 +1,4 @@
-package io.actd.node.extension;
+package io.actd.extensions.quota;
 
 import static io.actd.grpc.TestServer.bytes;
 import static io.actd.grpc.TestServer.errorOf;
@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.extensions.ExtensionServer;
-import io.actd.extensions.quota.QuotaExtension;
 import io.actd.extensions.requestid.RequestIdExtension;
 import io.actd.extensions.requestid.RequestTable;
 import io.actd.extensions.timetravel.TimeTravelExtension;
@@ -209,7 +208,8 @@ class TenantQuotaTest {
                             .build());
             put(ann, "ann/k", 1);
             TestServer.await(
-                    "the space is free", () -> server.member().state().store().sizeBytes() < 2 << 20);
+                    "the space is free",
+                    () -> server.member().state().store().sizeBytes() < 2 << 20);
         }
     }
 
