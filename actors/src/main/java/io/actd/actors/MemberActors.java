@@ -137,7 +137,7 @@ final class MemberActors {
                 metrics.snapshots());
         this.receiver =
                 spawnCritical(SnapshotReceiver.create(snapshots), "snapshot-receiver", StoreFlusher.dispatcher());
-        files.wal().setSnapshotSize(() -> files.state().store().sizeInUseBytes());
+        files.wal().setSnapshotSize(() -> files.state().store().space().sizeInUseBytes());
         var walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", StoreFlusher.dispatcher());
         var raftNode = spawnCritical(
                 RaftNode.create(raftNodeDependencies(snapshots, walReader)),

@@ -218,7 +218,7 @@ class MemberTest {
         api.propose(api.internalCommand(compaction), outcome -> api.afterCompaction()
                 .thenRun(() -> compacted.complete(null)));
         compacted.get(60, TimeUnit.SECONDS);
-        assertEquals(1, api.state().store().recordCount());
+        assertEquals(1, api.state().store().space().recordCount());
     }
 
     @Test

@@ -78,7 +78,7 @@ class DefragmentTest {
     void muchCompactedSpace_isReclaimedAutomatically() throws Exception {
         putAndCompact(300);
         var state = server.member().state();
-        TestServer.await("the records are deleted", () -> state.store().sizeInUseBytes() < 2L * VALUE_BYTES);
+        TestServer.await("the records are deleted", () -> state.store().space().sizeInUseBytes() < 2L * VALUE_BYTES);
         // Checks the files, because the size in a Status response may predate the Puts.
         TestServer.await("the files shrink", () -> bytesBelow(storeDir) < 50L * VALUE_BYTES);
     }

@@ -12,7 +12,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.recorded.Certificates;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.api.RangeRequest;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.actd.actors.member.MemberApi;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthEnableResponse;
 import io.actd.protocol.api.AuthUserAddRequest;

@@ -2,7 +2,7 @@ package io.actd.requests;
 
 import com.google.protobuf.Message;
 import io.actd.persistence.backend.BackendClosedException;
-import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.persistence.mvcc.read.ReadCompactedException;
 import io.actd.protocol.RequestException;
 import io.actd.statemachine.kv.Range;
 import io.actd.statemachine.kv.ReadOnlyTxn;

@@ -1,7 +1,7 @@
 package io.actd.requests;
 
 import com.google.protobuf.Message;
-import io.actd.persistence.mvcc.Encoding;
+import io.actd.persistence.mvcc.read.Encoding;
 import io.actd.protocol.EtcdError;
 import java.util.List;
 import org.apache.pekko.NotUsed;

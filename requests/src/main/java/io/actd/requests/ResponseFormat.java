@@ -2,7 +2,7 @@ package io.actd.requests;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import io.actd.actors.watch.SharedEvents;
-import io.actd.persistence.mvcc.Encoding;
+import io.actd.persistence.mvcc.read.Encoding;
 import io.actd.protocol.api.WatchResponse;
 import java.util.List;
 import java.util.function.UnaryOperator;

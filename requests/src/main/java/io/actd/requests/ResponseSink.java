@@ -1,6 +1,6 @@
 package io.actd.requests;
 
-import io.actd.persistence.mvcc.Encoding;
+import io.actd.persistence.mvcc.read.Encoding;
 import java.util.concurrent.CompletableFuture;
 
 /** The body of a response on its connection. Any thread may write to it. */

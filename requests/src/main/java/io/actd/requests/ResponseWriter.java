@@ -1,6 +1,6 @@
 package io.actd.requests;
 
-import io.actd.persistence.mvcc.Encoding;
+import io.actd.persistence.mvcc.read.Encoding;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.WriteListener;
+import io.actd.persistence.mvcc.revision.WriteListener;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -234,7 +234,7 @@ final class AppliedState implements State {
         memory.of(Budget.STATE).measureWith(() -> store.indexBytes() + leases.heapBytes());
         memory.of(Budget.AUTH).measureWith(() -> auth.current().heapBytes() + alarms.heapBytes());
         memory.of(SimpleTokens.MEMORY).measureWith(auth.tokens()::heapBytes);
-        memory.of(MvccStore.CACHE).measureWith(store::cacheBytes);
+        memory.of(MvccStore.CACHE).measureWith(store.reader()::cacheBytes);
         memory.onStateChanged();
     }
 

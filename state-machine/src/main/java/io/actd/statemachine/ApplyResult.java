@@ -1,6 +1,6 @@
 package io.actd.statemachine;
 
-import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.Outcome;
 import io.actd.raft.Membership;
 import io.actd.statemachine.lease.LeaseChange;

@@ -2,7 +2,7 @@ package io.actd.statemachine;
 
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Environment;
-import io.actd.persistence.mvcc.WriteListener;
+import io.actd.persistence.mvcc.revision.WriteListener;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.State;

@@ -10,7 +10,7 @@ import io.actd.persistence.backend.EmptyBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.persistence.mvcc.read.ReadCompactedException;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
@@ -167,7 +167,8 @@ public final class StateMachine implements AutoCloseable {
         var loaded = AppliedState.load(other, environment, options, headers);
         // A resumed transfer leaves garbage, for which the first write through this member would raise NOSPACE.
         boolean nearQuota = options.quotaBytes() > 0 && other.sizeBytes() > options.quotaBytes() / 10 * 9;
-        if (nearQuota && loaded.store.isFragmented(true)) loaded.store.defragment(true, nanos -> {});
+        if (nearQuota && loaded.store.space().isFragmented(true))
+            loaded.store.space().defragment(true, nanos -> {});
         return new LoadedStore(loaded);
     }
 

@@ -2,7 +2,7 @@ package io.actd.statemachine;
 
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendClosedException;
-import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.space.StoreSpace;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.HashKVRequest;
@@ -55,30 +55,31 @@ public record StoreMaintenance(StateMachine machine) {
     }
 
     /** Like {@link #flushedView}, with upper bounds for its size. */
-    public MvccStore.FlushedView flushedViewWithBounds() {
-        return machine.readTables(state -> state.store.flushedView());
+    public StoreSpace.FlushedView flushedViewWithBounds() {
+        return machine.readTables(state -> state.store.space().flushedView());
     }
 
     /** Returns the physical size in bytes (spec MT-9). */
     public long dbSizeBytes() {
-        return machine.store().sizeBytes();
+        return machine.store().space().sizeBytes();
     }
 
     /** Returns the part of {@link #dbSizeBytes} that is used by uncompacted records. */
     public long dbSizeInUseBytes() {
         var store = machine.store();
-        return Math.min(store.sizeInUseBytes() + METADATA_BYTES, store.sizeBytes());
+        return Math.min(
+                store.space().sizeInUseBytes() + METADATA_BYTES, store.space().sizeBytes());
     }
 
     /**
      * Returns the space of deleted records to the file system, concurrently with reads and writes. Blocking I/O that
      * may take long.
      *
-     * @see MvccStore#defragment
+     * @see StoreSpace#defragment
      */
     public void defragment(boolean thorough, LongConsumer pause) {
         machine.readTables(state -> {
-            state.store.defragment(thorough, pause);
+            state.store.space().defragment(thorough, pause);
             return state;
         });
     }

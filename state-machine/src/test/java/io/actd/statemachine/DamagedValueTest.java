@@ -72,7 +72,7 @@ final class DamagedValueTest {
 
         assertThrows(DamagedRecordException.class, () -> apply(state, put("a"), put("b").setIgnoreValue(true)));
 
-        assertNull(state.store().historyOf(ByteString.copyFromUtf8("a")));
+        assertNull(state.store().index().historyOf(ByteString.copyFromUtf8("a")));
 
         disk.flipBit(file, 100, 0);
         apply(state, put("a"), put("b").setIgnoreValue(true));

@@ -246,9 +246,9 @@ public final class StateMachineFixture implements AutoCloseable {
     /** Runs the physical part of accepted compactions, as the applier would after a flush. */
     public void removeCompacted() {
         flush();
-        for (var run = state.store().compactionRun();
+        for (var run = state.store().compactor().nextRunnable();
                 run != null;
-                run = state.store().compactionRun()) {
+                run = state.store().compactor().nextRunnable()) {
             while (run.step(3)) {}
         }
     }

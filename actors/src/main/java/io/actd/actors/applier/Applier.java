@@ -9,7 +9,7 @@ import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.Outcome;
 import io.actd.raft.Entry;
 import io.actd.raft.Membership;
@@ -298,9 +298,11 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         Membership changed = null;
         long startNanos = clock.nanoTime();
         // A small entry can write a lot (DeleteRange, ignore_value), so written records count too.
-        long endBytes = state.store().writtenBytes() + BATCH_BYTES;
+        long endBytes = state.store().space().writtenBytes() + BATCH_BYTES;
         for (int i = 0;
-                i < BATCH_ENTRIES && !committed.isEmpty() && state.store().writtenBytes() < endBytes;
+                i < BATCH_ENTRIES
+                        && !committed.isEmpty()
+                        && state.store().space().writtenBytes() < endBytes;
                 i++) {
             var entry = committed.element();
             ApplyResult applied;

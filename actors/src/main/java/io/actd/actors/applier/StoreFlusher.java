@@ -6,7 +6,7 @@ import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.ProgressReporter;
-import io.actd.persistence.mvcc.PhysicalCompaction;
+import io.actd.persistence.mvcc.compaction.PhysicalCompaction;
 import io.actd.protocol.api.AlarmType;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.ConsistentIndex;
@@ -178,7 +178,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
             }
             case Replaced replaced -> onReplaced(replaced);
             case FreeGarbage free -> {
-                if (run == null && state.store().isFragmented(true)) defragment(true);
+                if (run == null && state.store().space().isFragmented(true)) defragment(true);
             }
             case Defragmented done -> onDefragmented(done.failure());
             case RemoveBatch next -> onRemoveBatch();
@@ -272,7 +272,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
 
     /** Resumes the oldest flushed, unfinished compaction. If there is none, replies to those who wait. */
     private void beginCompaction() {
-        run = state.store().compactionRun();
+        run = state.store().compactor().nextRunnable();
         if (run != null) {
             compactionStartNanos = clock.nanoTime();
             progress = null;
@@ -320,7 +320,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
                     clock,
                     label,
                     ProgressReporter.Unit.REVISIONS,
-                    state.store().recordCount(),
+                    state.store().space().recordCount(),
                     getContext().getLog()::info);
         }
         progress.add(records);
@@ -331,18 +331,19 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
      * flushes continue.
      */
     private void defragmentIfNeeded() {
-        var store = state.store();
+        var space = state.store().space();
         boolean outOfSpace = state.alarms().any(AlarmType.NOSPACE) || state.exceedsQuota(1);
-        if (store.reclaimableBytes() > store.maxWastedBytes()) defragment(true);
+        if (space.reclaimableBytes() > space.maxWastedBytes()) defragment(true);
         // Garbage is cheaper to keep than to free, as long as the store fills less than half of its quota.
-        else if (store.isFragmented(outOfSpace)) defragment(outOfSpace || state.exceedsQuota(store.sizeBytes()));
+        else if (space.isFragmented(outOfSpace)) defragment(outOfSpace || state.exceedsQuota(space.sizeBytes()));
     }
 
     /** Records such as those of revoked leases are deleted without a compaction, but a client could fill a small space quota with them. */
     private void defragmentIfWasted() {
-        long maxBytes = state.store().maxWastedBytes();
+        long maxBytes = state.store().space().maxWastedBytes();
         if (maxBytes > MAX_ENGINE_WASTE_BYTES || run != null || defragmenting) return;
-        long overhead = state.store().sizeBytes() - state.store().sizeInUseBytes();
+        long overhead =
+                state.store().space().sizeBytes() - state.store().space().sizeInUseBytes();
         lowestOverheadBytes = Math.min(lowestOverheadBytes, overhead);
         if (overhead - lowestOverheadBytes <= maxBytes) return;
         lowestOverheadBytes = overhead;

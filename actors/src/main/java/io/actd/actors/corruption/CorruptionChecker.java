@@ -176,7 +176,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
 
     private void compareCompactions() {
         if (!alarmsOfFormerVoters().isEmpty()) compareStores();
-        var last = member.state().store().lastCompactionHash();
+        var last = member.state().store().compactor().lastHash();
         if (last.isEmpty() || !member.status().isLeader()) return;
         long revision = last.get().hashRevision();
         if (revision == lastComparedCompaction || !compare(revision, last.get().compactRevision(), false)) return;

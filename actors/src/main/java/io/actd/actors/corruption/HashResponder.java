@@ -5,7 +5,7 @@ import io.actd.actors.peer.PeerMessage.HashRequest;
 import io.actd.actors.peer.PeerMessage.HashResponse;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.environment.Clock;
-import io.actd.persistence.mvcc.IncrementalHash;
+import io.actd.persistence.mvcc.compaction.IncrementalHash;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -72,7 +72,8 @@ final class HashResponder {
             var request = pending.request();
             boolean timedOut = clock.nanoTime() - pending.receivedNanos() > TIMEOUT_NANOS;
             var store = member.state().store();
-            var recorded = store.compactionHash(request.revision())
+            var recorded = store.compactor()
+                    .hashAt(request.revision())
                     .filter(hash -> hash.compactRevision() == request.compactedRevision());
             // A compaction to exactly the requested revision records the hash when it finishes.
             long compacted = store.compactedRevision();
@@ -81,7 +82,7 @@ final class HashResponder {
                 respond(request, OptionalInt.of(recorded.get().hash()));
             else if (lost || timedOut || member.serviceError() != null) respond(request, OptionalInt.empty());
             else if (run == null && compacted == request.compactedRevision() && store.revision() >= request.revision())
-                run = new Run(request, store.incrementalHash(request.revision(), compacted));
+                run = new Run(request, store.compactor().incrementalHash(request.revision(), compacted));
         }
     }
 

@@ -18,7 +18,7 @@ import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.peer.PeerProto;
 import java.time.Duration;
@@ -230,7 +230,7 @@ final class RecordFetcher {
     private void reportLost(List<DamagedRecord> lost) {
         lost.forEach(DamagedRecord::markLost);
         member.listener().onEvent(new MemberEvent.RecordsLost(lost.size()));
-        var keys = store.keysOf(Lists.transform(lost, record -> record.key)).stream()
+        var keys = store.index().keysOf(Lists.transform(lost, record -> record.key)).stream()
                 .map(key -> TextFormat.escapeBytes(key.substring(0, Math.min(key.size(), MAX_LOGGED_KEY_BYTES))))
                 .toList();
         describe(LOG.atError(), lost)
@@ -241,7 +241,7 @@ final class RecordFetcher {
 
     private static LoggingEventBuilder describe(LoggingEventBuilder line, List<DamagedRecord> records) {
         return line.addKeyValue("records", records.size())
-                .addKeyValue("first-revision", RevisionRecords.main(records.getFirst().key))
+                .addKeyValue("first-revision", RevisionKeys.main(records.getFirst().key))
                 .addKeyValue("error", records.getFirst().reason);
     }
 }

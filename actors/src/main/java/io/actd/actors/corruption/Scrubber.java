@@ -101,7 +101,7 @@ final class Scrubber extends AbstractMatchingBehavior<Scrubber.Command> {
             getContext()
                     .getLog()
                     .atInfo()
-                    .addKeyValue("bytes", store.sizeInUseBytes())
+                    .addKeyValue("bytes", store.space().sizeInUseBytes())
                     .log("verifying the store in the background");
         }
         long startNanos = environment.clock().nanoTime();

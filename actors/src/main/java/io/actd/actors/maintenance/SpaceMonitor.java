@@ -314,7 +314,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
     private boolean quotaHasRoom() {
         long quotaBytes = config.quotaBytes();
         long spareBytes = Math.max(quotaBytes / SPARE_DIVISOR, Math.min(LARGE_REQUEST_BYTES, quotaBytes / 2));
-        return quotaBytes <= 0 || quotaBytes - member.state().store().sizeBytes() >= spareBytes;
+        return quotaBytes <= 0 || quotaBytes - member.state().store().space().sizeBytes() >= spareBytes;
     }
 
     private void logLowSpace(DiskSpace space) {

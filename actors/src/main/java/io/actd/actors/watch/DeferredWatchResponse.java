@@ -1,8 +1,8 @@
 package io.actd.actors.watch;
 
-import io.actd.persistence.mvcc.HistoryReader;
-import io.actd.persistence.mvcc.HistoryReader.Change;
-import io.actd.persistence.mvcc.HistoryReader.Span;
+import io.actd.persistence.mvcc.read.HistoryReader;
+import io.actd.persistence.mvcc.read.HistoryReader.Change;
+import io.actd.persistence.mvcc.read.HistoryReader.Span;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.List;
  * One watch response whose events stay in the store until they are sent. It has at least one event, and all have the revision of
  * its header. Its size is known in advance, because gRPC sends the length of a message first.
  *
- * <p>Thread-safe. Reads block. They throw {@link io.actd.persistence.mvcc.ReadCompactedException} or {@link io.actd.persistence.backend.BackendClosedException}
+ * <p>Thread-safe. Reads block. They throw {@link io.actd.persistence.mvcc.read.ReadCompactedException} or {@link io.actd.persistence.backend.BackendClosedException}
  * if the store no longer has the events; the RPC must then fail.
  */
 public final class DeferredWatchResponse implements OutgoingResponse {

@@ -1,10 +1,10 @@
 package io.actd.actors.watch;
 
-import io.actd.persistence.mvcc.HistoryReader;
-import io.actd.persistence.mvcc.HistoryReader.Span;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.ReadCompactedException;
-import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.persistence.mvcc.read.HistoryReader;
+import io.actd.persistence.mvcc.read.HistoryReader.Span;
+import io.actd.persistence.mvcc.read.ReadCompactedException;
+import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.mvcc.Event;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +59,8 @@ record HistoryScan(List<Cursor> cursors, int maxRevisions, long maxBytes) {
                 : 0;
         HistoryReader.Page page;
         try {
-            page = store.history(from, false).read(Span.of(from, to), heapBytes, prevKv ? maxBytes / 2 : maxBytes);
+            var history = store.reader().history(from, false);
+            page = history.read(Span.of(from, to), heapBytes, prevKv ? maxBytes / 2 : maxBytes);
         } catch (ReadCompactedException e) {
             return new Result(to, List.of());
         }

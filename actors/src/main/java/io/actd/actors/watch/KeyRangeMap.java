@@ -2,7 +2,7 @@ package io.actd.actors.watch;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.actd.actors.watch;
 
 import io.actd.actors.watch.WatchStream.Measured;
 import io.actd.persistence.backend.BackendClosedException;
-import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.persistence.mvcc.read.ReadCompactedException;
 import io.actd.protocol.EtcdError;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

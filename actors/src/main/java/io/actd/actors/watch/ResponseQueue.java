@@ -1,7 +1,7 @@
 package io.actd.actors.watch;
 
 import io.actd.actors.api.MemberMetrics;
-import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.statemachine.range.ResponseHeaders;
 import java.util.ArrayList;

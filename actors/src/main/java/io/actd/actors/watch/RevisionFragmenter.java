@@ -1,9 +1,9 @@
 package io.actd.actors.watch;
 
 import io.actd.actors.watch.DeferredWatchResponse.Extent;
-import io.actd.persistence.mvcc.HistoryReader;
-import io.actd.persistence.mvcc.HistoryReader.Span;
-import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.persistence.mvcc.index.ReadRevision;
+import io.actd.persistence.mvcc.read.HistoryReader;
+import io.actd.persistence.mvcc.read.HistoryReader.Span;
 import io.actd.protocol.api.WatchResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ final class RevisionFragmenter implements AutoCloseable {
 
     /** Protects the revision from compaction until it is closed. Does no I/O. */
     RevisionFragmenter(WatchSource source, WatchSpec spec, long revision, WatchSettings settings) {
-        this.reader = source.store().get().history(revision, spec.prevKv());
+        this.reader = source.store().get().reader().history(revision, spec.prevKv());
         this.spec = spec;
         this.head = WatchResponses.head(source.headers().at(revision), spec.id());
         this.settings = settings;

@@ -1,7 +1,7 @@
 package io.actd.actors.watch;
 
 import com.google.protobuf.CodedOutputStream;
-import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import java.lang.ref.WeakReference;

@@ -2,12 +2,12 @@ package io.actd.actors.watch;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
-import io.actd.persistence.mvcc.CacheMissException;
-import io.actd.persistence.mvcc.HistoryReader;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.ReadCompactedException;
-import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.read.CacheMissException;
+import io.actd.persistence.mvcc.read.HistoryReader;
+import io.actd.persistence.mvcc.read.ReadCompactedException;
+import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
@@ -82,14 +82,15 @@ record WatchSpec(
 
     /** Applies the filters to events of one revision inside the range, and adds previous key-values if requested. May read the store. */
     List<Event> select(List<Event> events, long revision, MvccStore store) {
-        return select(events, selected -> store.history(revision, true).withPrevious(selected));
+        return select(events, selected -> store.reader().history(revision, true).withPrevious(selected));
     }
 
     /** Like {@link #select}, but returns null instead of reading the disk. */
     @Nullable
     List<Event> selectCached(List<Event> events, long revision, MvccStore store) {
         try {
-            return select(events, selected -> store.history(revision, true).withCachedPrevious(selected));
+            return select(
+                    events, selected -> store.reader().history(revision, true).withCachedPrevious(selected));
         } catch (CacheMissException e) {
             return null;
         }
@@ -115,7 +116,7 @@ record WatchSpec(
 
     /** Returns the heap usage of the result of {@link #select}, without reading any value. */
     long heapBytes(List<Event> events, long revision, MvccStore store) {
-        var history = prevKv ? store.history(revision, true) : null;
+        var history = prevKv ? store.reader().history(revision, true) : null;
         long bytes = 0;
         for (var event : events) {
             if (!wants(event)) continue;

@@ -1,8 +1,8 @@
 package io.actd.actors.watch;
 
 import io.actd.actors.watch.WatchStream.Delivery;
-import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.mvcc.Event;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

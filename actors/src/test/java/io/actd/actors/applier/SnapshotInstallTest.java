@@ -21,8 +21,8 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.mvcc.HistoryReader.Span;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.read.HistoryReader.Span;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
@@ -299,7 +299,8 @@ class SnapshotInstallTest {
         state.install(state.load(new BufferedBackend(store.backend(), environment.failpoints())))
                 .close();
         assertEquals(30, state.store().keyCount());
-        assertEquals(leader.store().sizeInUseBytes(), state.store().sizeInUseBytes());
+        assertEquals(
+                leader.store().space().sizeInUseBytes(), state.store().space().sizeInUseBytes());
     }
 
     @Test
@@ -354,8 +355,9 @@ class SnapshotInstallTest {
         applier.tell(new Applier.Install(received()));
         awaitApplied(60);
         awaitDirectories(StoreDirectories.nameOf(60));
-        var thrown = assertThrows(BackendClosedException.class, () -> old.history(1, false)
-                .read(Span.of(1, old.revision()), event -> 1, 1000));
+        var thrown = assertThrows(
+                BackendClosedException.class,
+                () -> old.reader().history(1, false).read(Span.of(1, old.revision()), event -> 1, 1000));
         assertTrue(String.valueOf(thrown.getMessage()).contains("closed"));
     }
 }

@@ -138,7 +138,8 @@ class CorruptStoreTest {
             for (int i = 0; i < 2; i++) ok(follower.put("k", value));
             flush(follower);
             compact(follower);
-            TestCluster.await("the first value is garbage", () -> state.store().recordCount() == 1);
+            TestCluster.await(
+                    "the first value is garbage", () -> state.store().space().recordCount() == 1);
             flush(follower);
             follower.corruptBlobFiles();
             state.maintenance().defragment(true, nanos -> {});
@@ -236,7 +237,8 @@ class CorruptStoreTest {
             lagging.flipBitIn(large("k"));
             ok(compare(cluster.leader(), "k", large("k")));
             compact(cluster.leader());
-            cluster.awaitAll("compacted", member -> member.api().state().store().recordCount() == 1);
+            cluster.awaitAll(
+                    "compacted", member -> member.api().state().store().space().recordCount() == 1);
             lagging.start();
             assertEquals("done", lagging.valueOf("k"));
             assertEquals(1, lagging.metrics.count("SnapshotInstalled"));

@@ -80,7 +80,7 @@ class SlowDiskTest {
         var records = new CompletableFuture<Long>();
         follower.api()
                 .afterCompaction()
-                .thenRun(() -> records.complete(state.store().recordCount()));
+                .thenRun(() -> records.complete(state.store().space().recordCount()));
         follower.write(100);
         assertFalse(flushed.isDone());
         assertTrue(flushedIndex(follower) <= state.persistedIndex());

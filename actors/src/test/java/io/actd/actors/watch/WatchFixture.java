@@ -12,10 +12,10 @@ import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.RevisionEvents;
 import io.actd.persistence.mvcc.WriteTxn;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.api.ResponseHeader;
 import java.lang.reflect.Proxy;
@@ -89,7 +89,7 @@ final class WatchFixture implements AutoCloseable {
         var failpoints = new Failpoints();
         var environment = new Environment(Clock.system(), noDisk(), new SplittableRandom(1), failpoints);
         backend = new BufferedBackend(new MemoryBackend(), failpoints);
-        store = MvccStore.load(backend, environment, (key, lease) -> {});
+        store = MvccStore.load(backend, environment, 0, (key, lease) -> {});
         var source = new WatchSource(() -> store, WatchFixture::header, blocking, clock);
         hub = kit.spawn(
                 Supervision.restartOnFailure(WatchHub.create(source, settings, counts), new Failpoints()), "hub");
@@ -174,7 +174,7 @@ final class WatchFixture implements AutoCloseable {
         var flush = backend.beginFlush();
         if (flush != null) flush.run();
         for (int steps = 0; steps < 1000; steps++) {
-            var run = store.compactionRun();
+            var run = store.compactor().nextRunnable();
             if (run == null) return;
             run.step(100);
         }

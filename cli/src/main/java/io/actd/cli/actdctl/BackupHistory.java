@@ -8,8 +8,8 @@ import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandRunner;
 import io.actd.cli.common.PointInTime;
 import io.actd.extensions.timetravel.Changes;
-import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.index.ReadRevision;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.extension.Change;
@@ -68,7 +68,9 @@ final class BackupHistory implements History {
     private static RangeResponse page(BackupState restored, RangeRequest request) {
         var keys = KeyRange.of(request.getKey(), request.getRangeEnd());
         var cost = restored.read(state -> state.store()
-                .readCost(keys, ReadRevision.of(request.getRevision()), request.getLimit(), KeyPages.PAGE_BYTES));
+                .reader()
+                .readCost(
+                        keys, ReadRevision.of(request.getRevision()), request.getLimit(), KeyPages.PAGE_BYTES, false));
         return range(
                 restored,
                 request.toBuilder().setLimit(Math.max(1, cost.keyValues())).build());

@@ -8,7 +8,7 @@ import io.actd.extensions.timetravel.Prefixes;
 import io.actd.node.rpc.RpcClient;
 import io.actd.node.rpc.RpcException;
 import io.actd.node.rpc.TlsOptions;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.mvcc.KeyValue;

@@ -2,7 +2,7 @@ package io.actd.cli.actdctl;
 
 import com.google.common.collect.AbstractIterator;
 import io.actd.cli.actdctl.ClientCommand.Range;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.mvcc.KeyValue;

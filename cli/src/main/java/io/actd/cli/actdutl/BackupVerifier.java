@@ -110,7 +110,7 @@ final class BackupVerifier {
     /** The server may have compacted its store further than this one, because it hashed the revision later. */
     private void compare(MvccStore store, HashKVResponse serverHash) throws IOException {
         long revision = serverHash.getHashRevision();
-        var hash = store.incrementalHash(revision, serverHash.getCompactRevision());
+        var hash = store.compactor().incrementalHash(revision, serverHash.getCompactRevision());
         while (hash.step()) {}
         int replayed = hash.value().orElseThrow();
         if (replayed != serverHash.getHash()) {

@@ -11,7 +11,7 @@ import io.actd.persistence.backend.LevelDbBackend;
 import io.actd.persistence.backend.SplitBackend;
 import io.actd.persistence.backend.StorageEngine;
 import io.actd.persistence.backend.WriteBatch;
-import io.actd.persistence.mvcc.RevisionKeys;
+import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.statemachine.ConsistentIndex;
 import java.io.Closeable;
 import java.io.IOException;

@@ -71,7 +71,7 @@ final class LogReplayer implements AutoCloseable {
             }
             try (var replayer = new LogReplayer(target.series(), target.snapshot(), store)) {
                 replayer.replayTo(target);
-                replayer.state.store().defragment(true, nanos -> {});
+                replayer.state.store().space().defragment(true, nanos -> {});
                 return replayer.state.appliedRevision();
             }
         };
@@ -171,11 +171,13 @@ final class LogReplayer implements AutoCloseable {
     static void flush(StateMachine state, BufferedBackend backend) {
         run(state.beginFlush());
         var store = state.store();
-        for (var compaction = store.compactionRun(); compaction != null; compaction = store.compactionRun()) {
+        for (var compaction = store.compactor().nextRunnable();
+                compaction != null;
+                compaction = store.compactor().nextRunnable()) {
             while (compaction.step(RECORDS_PER_STEP)) {}
             run(backend.beginFlush());
         }
-        if (store.isFragmented(false)) store.defragment(false, nanos -> {});
+        if (store.space().isFragmented(false)) store.space().defragment(false, nanos -> {});
     }
 
     private static void run(BufferedBackend.@Nullable Flush flush) {

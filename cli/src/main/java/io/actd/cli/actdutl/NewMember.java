@@ -2,7 +2,7 @@ package io.actd.cli.actdutl;
 
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.identity.MemberIds;
-import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.raft.HardState;
 import io.actd.statemachine.ConsistentIndex;

@@ -7,8 +7,8 @@ import com.google.protobuf.ByteString;
 import io.actd.cli.common.ProgressBar;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.mvcc.KeySlice;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.index.KeySlice;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RequestOp;
@@ -140,7 +140,7 @@ final class SalvagedState {
     }
 
     private KeySlice.Cursor keys(ByteString key, ByteString end) {
-        return state.store().keys(KeyRange.of(key, end)).ascending();
+        return state.store().index().keys(KeyRange.of(key, end)).ascending();
     }
 
     /** Deletes the keys whose current value is lost, reports them and the uncertain ones, and flushes the store in at least this term. */
@@ -150,13 +150,14 @@ final class SalvagedState {
         var store = state.store();
         var leases = LeaseTable.of(state.current());
         try (var records = backend.stored().scan(Bucket.KEY, new byte[0], null);
-                var progress = new ProgressBar("checking the keys", store.sizeInUseBytes())) {
+                var progress =
+                        new ProgressBar("checking the keys", store.space().sizeInUseBytes())) {
             while (records.next()) {
                 progress.add(records.value().length);
                 var kv = KeyValue.parseFrom(records.value());
                 boolean lacksLease = kv.getLease() != 0 && !leases.exists(kv.getLease());
                 if (!lacksLease && !revisions.isLost(kv)) continue;
-                if (store.modRevisionAt(kv.getKey(), store.revision()) != kv.getModRevision()) continue;
+                if (store.index().modRevisionAt(kv.getKey(), store.revision()) != kv.getModRevision()) continue;
                 if (revisions.isLost(kv)) {
                     var txn = store.write();
                     txn.delete(KeyRange.of(kv.getKey(), ByteString.EMPTY));

@@ -10,7 +10,7 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.SplitBackend;
 import io.actd.persistence.backend.StorageEngine;
-import io.actd.persistence.mvcc.RevisionKeys;
+import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.Member;

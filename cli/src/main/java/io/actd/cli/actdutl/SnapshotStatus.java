@@ -3,7 +3,8 @@ package io.actd.cli.actdutl;
 import com.google.common.hash.Hashing;
 import io.actd.cli.common.ProgressBar;
 import io.actd.cli.common.Table;
-import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.mvcc.revision.RevisionKeys;
+import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.protocol.ByteSizes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,11 +32,11 @@ record SnapshotStatus(long hash, long revision, int keys, long sizeBytes, String
                     crc.update(value);
                     progress.add(key.length + value.length);
                     if (revisions) {
-                        revision[0] = RevisionRecords.main(key);
+                        revision[0] = RevisionKeys.main(key);
                         long hash = Hashing.farmHashFingerprint64()
                                 .hashBytes(RevisionRecords.userKey(value))
                                 .asLong();
-                        if (RevisionRecords.isTombstone(key)) keys.remove(hash);
+                        if (RevisionKeys.isTombstone(key)) keys.remove(hash);
                         else keys.add(hash);
                     } else if (meta && new String(key, StandardCharsets.UTF_8).equals("storageVersion")) {
                         version[0] = new String(value, StandardCharsets.UTF_8);

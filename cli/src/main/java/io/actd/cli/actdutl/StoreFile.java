@@ -9,7 +9,8 @@ import io.actd.cli.common.ProgressBar;
 import io.actd.node.extension.Extensions;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.bbolt.BoltFile;
-import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.mvcc.revision.RevisionKeys;
+import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.statemachine.ConsistentIndex;
 import io.actd.statemachine.NamedBucket;
 import java.io.Closeable;
@@ -118,7 +119,7 @@ public record StoreFile(Path path, BoltFile file) implements Closeable {
             for (var named : BUCKETS) {
                 var bucket = named.bucket();
                 readBucket(named.name(), (key, value) -> {
-                    if (bucket == Bucket.KEY) revision.accumulate(RevisionRecords.main(key));
+                    if (bucket == Bucket.KEY) revision.accumulate(RevisionKeys.main(key));
                     records.put(bucket, key, value);
                     progress.add(key.length + value.length);
                 });

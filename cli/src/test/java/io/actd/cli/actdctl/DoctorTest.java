@@ -317,7 +317,7 @@ class DoctorTest {
         fill("a", 1);
         var store = m(1).member().state().store();
         var heap = m(1).member().memory().of(MemoryBudgets.Budget.STATE);
-        heap.measureWith(() -> store.recordCount() > store.keyCount() ? heap.limitBytes() / 100 * 85 : 0);
+        heap.measureWith(() -> store.space().recordCount() > store.keyCount() ? heap.limitBytes() / 100 * 85 : 0);
         follow("heap-full", sees("[heap-full]"), "ACTD_JAVA_OPTS=-Xmx");
         seesNo("[heap-full]");
     }

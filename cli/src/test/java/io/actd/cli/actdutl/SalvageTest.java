@@ -20,7 +20,7 @@ import io.actd.cli.common.CommandRunner;
 import io.actd.node.Actd;
 import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalBatch;
 import io.actd.persistence.wal.WalOptions;
@@ -440,6 +440,7 @@ class SalvageTest {
         var actual = new TreeMap<String, String>();
         try (var state = open(salvaged)) {
             for (var keys = state.store()
+                            .index()
                             .keys(KeyRange.of(bytes("a"), bytes("z")))
                             .ascending();
                     keys.next(); ) {

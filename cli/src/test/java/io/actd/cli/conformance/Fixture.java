@@ -7,7 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.actd.cli.conformance.Server.User;
 import io.actd.extensions.quota.QuotaExtension;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;

@@ -1,7 +1,7 @@
 package io.actd.extensions.audit;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import java.util.List;
 
 /** Sees the keys of one request, and selects it if one of them is under the configured prefixes. */

@@ -3,11 +3,12 @@ package io.actd.extensions.inspection;
 import com.google.protobuf.ByteString;
 import io.actd.extensions.inspection.kubernetes.KubernetesDecoder;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.mvcc.KeySlice;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.RangeSelection;
-import io.actd.persistence.mvcc.ReadTxn;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.index.KeySlice;
+import io.actd.persistence.mvcc.read.RangeSelection;
+import io.actd.persistence.mvcc.read.ReadCost;
+import io.actd.persistence.mvcc.read.ReadTxn;
 import io.actd.protocol.extension.DecodeOptions;
 import io.actd.protocol.extension.DecodedValue;
 import io.actd.protocol.extension.SearchRequest;
@@ -52,10 +53,10 @@ final class KeySearch {
 
     KeySearch(MvccStore store, long revision, SearchRequest request, MemoryBudgets.Reservation memory) {
         var range = KeyRange.ofPrefix(request.getPrefix());
-        this.keys = store.keys(
-                        request.getPageToken().isEmpty() ? range : KeyRange.of(request.getPageToken(), range.end()))
+        this.keys = store.index()
+                .keys(request.getPageToken().isEmpty() ? range : KeyRange.of(request.getPageToken(), range.end()))
                 .ascending();
-        this.txn = store.optimisticRead(revision);
+        this.txn = store.reader().optimisticRead(revision);
         this.revision = revision;
         this.request = request;
         this.decoder = new KubernetesDecoder(DecodeOptions.getDefaultInstance(), memory);
@@ -79,7 +80,7 @@ final class KeySearch {
             if (position < 0 || history.isTombstone(position)) continue;
             boolean matches = text.occursIn(key);
             if (!matches && !request.getValues()) continue;
-            int bytes = MvccStore.MIN_KEY_COST_BYTES + (matches ? key.length : history.recordBytes(position));
+            int bytes = ReadCost.MIN_KEY_BYTES + (matches ? key.length : history.recordBytes(position));
             if (!matches) values.add(history, position);
             candidates.add(new Candidate(key, matches));
             candidateBytes += bytes;

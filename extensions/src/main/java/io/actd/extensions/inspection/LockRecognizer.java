@@ -2,8 +2,9 @@ package io.actd.extensions.inspection;
 
 import com.google.protobuf.ByteString;
 import io.actd.extensions.inspection.kubernetes.KubernetesDecoder;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.read.ReadCost;
 import io.actd.protocol.extension.HeldLock;
 import io.actd.protocol.mvcc.KeyValue;
 import io.actd.statemachine.operation.Permissions;
@@ -73,7 +74,7 @@ final class LockRecognizer {
     /** Returns null unless the key is the oldest of a queue that the caller may read (spec LK-1). */
     private @Nullable HeldLock headOfQueue(ByteString prefix, ByteString key) {
         var queue = KeyRange.ofPrefix(prefix);
-        if (!mayRead(queue) || !key.equals(store.firstCreatedKey(queue))) return null;
+        if (!mayRead(queue) || !key.equals(store.index().firstCreatedKey(queue))) return null;
         var holder = read(key);
         if (holder == null) return null;
         var kind = kindOf(prefix, holder);
@@ -83,7 +84,7 @@ final class LockRecognizer {
                 ? sibling(prefix, READ, WRITE)
                 : prefix.endsWith(WRITE) ? sibling(prefix, WRITE, READ) : null;
         if (opposite != null
-                && (!mayRead(opposite) || store.lastCreatedKey(opposite, holder.getCreateRevision()) != null))
+                && (!mayRead(opposite) || store.index().lastCreatedKey(opposite, holder.getCreateRevision()) != null))
             return null;
         return HeldLock.newBuilder()
                 .setKind(kind)
@@ -112,7 +113,7 @@ final class LockRecognizer {
 
     private @Nullable KeyValue read(ByteString key) {
         var found = store.getAt(key, store.revision());
-        if (found != null) readBytes += Math.max(MvccStore.MIN_KEY_COST_BYTES, found.getSerializedSize());
+        if (found != null) readBytes += Math.max(ReadCost.MIN_KEY_BYTES, found.getSerializedSize());
         return found;
     }
 

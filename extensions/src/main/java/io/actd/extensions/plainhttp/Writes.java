@@ -4,7 +4,7 @@ import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.grpc.limit.BodyReader;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.SequentialKeys;
 import io.actd.protocol.api.Compare;

@@ -21,7 +21,10 @@ record Capacity(long quotaBytes, MemoryBudgets.Share heap) {
     QuotaDefaults defaults(MvccStore store, int quotas) {
         // The size on disk may be a second old.
         long spaceBytes = quotaBytes > 0
-                ? share(quotaBytes, Math.max(store.sizeBytes(), store.sizeInUseBytes()), quotas)
+                ? share(
+                        quotaBytes,
+                        Math.max(store.space().sizeBytes(), store.space().sizeInUseBytes()),
+                        quotas)
                 : UNLIMITED_SPACE_SHARE_BYTES;
         long heapBytes = share(heap.limitBytes(), heap.usedBytes(), quotas);
         long leases =

@@ -1,9 +1,9 @@
 package io.actd.extensions.quota;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyHistory;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.index.KeyHistory;
+import io.actd.persistence.mvcc.index.KeyRange;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ record HistorySize(long bytes, long heapBytes) {
     static void forEach(MvccStore store, KeyRange range, BiConsumer<ByteString, HistorySize> action) {
         long compacted = store.compactedRevision();
         if (compacted == store.revision()) return;
-        for (var keys = store.keys(range).ascendingWithHistoryAfter(compacted); keys.next(); ) {
+        for (var keys = store.index().keys(range).ascendingWithHistoryAfter(compacted); keys.next(); ) {
             var history = keys.history();
             if (history.size() == 1 || history.main(history.size() - 1) <= compacted) continue;
             var key = ByteString.copyFrom(keys.key());

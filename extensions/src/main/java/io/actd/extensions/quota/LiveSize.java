@@ -1,9 +1,9 @@
 package io.actd.extensions.quota;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyHistory;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.index.KeyHistory;
+import io.actd.persistence.mvcc.index.KeyRange;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ record LiveSize(long keys, long bytes) {
 
     /** Passes the size of each live key of a range to {@code action}, in ascending order. */
     static void forEach(MvccStore store, KeyRange range, BiConsumer<ByteString, LiveSize> action) {
-        for (var keys = store.keys(range).ascending(); keys.next(); ) {
+        for (var keys = store.index().keys(range).ascending(); keys.next(); ) {
             var history = keys.history();
             if (history.isLive()) action.accept(ByteString.copyFrom(keys.key()), of(history));
         }

@@ -2,7 +2,7 @@ package io.actd.extensions.quota;
 
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.api.QuotaDefaults;
 import io.actd.protocol.extension.Quota;
 import io.actd.protocol.extension.QuotaUsage;

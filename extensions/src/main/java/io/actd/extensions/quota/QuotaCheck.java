@@ -2,8 +2,8 @@ package io.actd.extensions.quota;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.QuotaDefaults;
@@ -63,7 +63,7 @@ final class QuotaCheck {
 
     private void change(@Nullable PrefixCounter innermost, ByteString key, LiveSize after) {
         if (innermost == null) return;
-        var change = after.minus(LiveSize.of(store.historyOf(key)));
+        var change = after.minus(LiveSize.of(store.index().historyOf(key)));
         for (var counter = innermost; counter != null; counter = counter.parent)
             growth.merge(counter, change, LiveSize::plus);
     }
@@ -128,7 +128,8 @@ final class QuotaCheck {
             if (op.hasRequestPut()) {
                 var put = op.getRequestPut();
                 if (put.getIgnoreValue())
-                    puts.computeIfAbsent(put.getKey(), key -> (long) store.liveBytes(key) - key.size());
+                    puts.computeIfAbsent(
+                            put.getKey(), key -> (long) store.index().liveBytes(key) - key.size());
                 else puts.put(put.getKey(), (long) put.getValue().size());
             } else if (op.hasRequestDeleteRange()) {
                 var range = KeyRange.of(

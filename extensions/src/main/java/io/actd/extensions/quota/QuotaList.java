@@ -1,6 +1,6 @@
 package io.actd.extensions.quota;
 
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.Feature;
 import io.actd.protocol.extension.QuotaListRequest;
 import io.actd.protocol.extension.QuotaListResponse;

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.WriteListener;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.revision.WriteListener;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.QuotaDefaults;
@@ -240,7 +240,9 @@ public final class QuotaTable implements Table, WriteListener {
         size = counters.size() + roles.size();
         users = new ConcurrentHashMap<>();
         // Deleted records reduce the free space, and with it the default limits of tenants.
-        store.setMaxWastedBytes(size == 0 || capacity.quotaBytes() <= 0 ? Long.MAX_VALUE : capacity.quotaBytes() / 8);
+        store.space()
+                .setMaxWastedBytes(
+                        size == 0 || capacity.quotaBytes() <= 0 ? Long.MAX_VALUE : capacity.quotaBytes() / 8);
     }
 
     /**
@@ -281,7 +283,7 @@ public final class QuotaTable implements Table, WriteListener {
     private void onChange(ByteString key, LiveSize after, HistorySize tombstone) {
         var counter = innermost(key);
         if (counter == null) return;
-        var before = store.historyOf(key);
+        var before = store.index().historyOf(key);
         counter.addHistory(HistorySize.ofLive(before).plus(tombstone));
         grow(counter, after.minus(LiveSize.of(before)));
     }

@@ -1,9 +1,9 @@
 package io.actd.extensions.quota;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyHistory;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.index.KeyHistory;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.PrefixUsage;
@@ -81,17 +81,17 @@ final class UsageScan {
     }
 
     private void count() {
-        total.keys = store.keys(range).count(Long.MAX_VALUE);
+        total.keys = store.index().keys(range).count(Long.MAX_VALUE);
         var from = pageToken.length == 0 ? range.key() : request.getPageToken();
         while (!isByName() || children.firstOmitted == null) {
             checkDeadline();
-            var key = store.keys(KeyRange.of(from, range.end())).firstLiveKey();
+            var key = store.index().keys(KeyRange.of(from, range.end())).firstLiveKey();
             if (key == null) return;
             int length = branchLength(key);
             var child = new Tally(length < 0 ? key : Arrays.copyOf(key, length));
             var name = ByteString.copyFrom(child.name);
             var keys = length < 0 ? KeyRange.of(name, range.after(name).key()) : KeyRange.ofPrefix(name);
-            child.keys = length < 0 ? 1 : store.keys(keys).count(Long.MAX_VALUE);
+            child.keys = length < 0 ? 1 : store.index().keys(keys).count(Long.MAX_VALUE);
             offer(child);
             if (keys.isOpen()) return;
             from = keys.end();
@@ -100,7 +100,7 @@ final class UsageScan {
 
     private void measure() {
         Tally child = null;
-        for (var keys = store.keys(range).ascending(); keys.next(); ) {
+        for (var keys = store.index().keys(range).ascending(); keys.next(); ) {
             checkDeadline();
             var key = tally(keys.key(), keys.history());
             int branch = branchLength(key.name);

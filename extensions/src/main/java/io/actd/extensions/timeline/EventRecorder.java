@@ -121,7 +121,8 @@ final class EventRecorder {
 
     /** Guesses the cause of this member's NOSPACE alarm. The write that did not fit is unknown, so 90 % of a limit counts as full. */
     private String shortage() {
-        if (state.exceedsQuota(1 + state.store().sizeBytes() / 10)) return "its store had reached the space quota";
+        if (state.exceedsQuota(1 + state.store().space().sizeBytes() / 10))
+            return "its store had reached the space quota";
         var heap = memory.of(MemoryBudgets.Budget.STATE);
         return heap.usedBytes() > heap.limitBytes() * 0.9
                 ? "its heap was full"

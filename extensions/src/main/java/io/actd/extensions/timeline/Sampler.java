@@ -150,7 +150,7 @@ final class Sampler {
                 .setStateLimitBytes(heap.limitBytes())
                 .setMaxHeapBytes(Runtime.getRuntime().maxMemory())
                 .setPendingFsyncMillis(node.pendingFsyncMillis())
-                .setOldRecords(store.recordCount() - store.keyCount())
+                .setOldRecords(store.space().recordCount() - store.keyCount())
                 .setDamagedRecords(store.damage().recordCount())
                 .setLostRecords(store.damage().records().stream()
                         .filter(StoreDamage.DamagedRecord::isLost)

@@ -2,8 +2,8 @@ package io.actd.extensions.timetravel;
 
 import com.google.protobuf.ByteString;
 import io.actd.extensions.timetravel.RangeHistory.Position;
-import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.read.ReadCompactedException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.extension.Change;

@@ -3,7 +3,7 @@ package io.actd.extensions.timetravel;
 import com.google.common.collect.Iterables;
 import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.WriteListener;
+import io.actd.persistence.mvcc.revision.WriteListener;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;

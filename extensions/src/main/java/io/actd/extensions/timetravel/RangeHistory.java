@@ -1,11 +1,12 @@
 package io.actd.extensions.timetravel;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyHistory;
-import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.mvcc.KeySlice;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.RangeSelection;
+import io.actd.persistence.mvcc.index.KeyHistory;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.index.KeySlice;
+import io.actd.persistence.mvcc.read.RangeSelection;
+import io.actd.persistence.mvcc.read.ReadCost;
 import io.actd.protocol.extension.RevisionSummary;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
@@ -118,7 +119,7 @@ final class RangeHistory {
     private final MvccStore store;
 
     RangeHistory(MvccStore store, KeyRange range) {
-        this.slice = store.keys(range);
+        this.slice = store.index().keys(range);
         this.store = store;
     }
 
@@ -279,7 +280,7 @@ final class RangeHistory {
             var pair = pair(keys.history(), earlier, later);
             if (pair.earlier == pair.later) continue;
             pairs.add(pair);
-            bytes += pair.bytes() + MvccStore.MIN_KEY_COST_BYTES;
+            bytes += pair.bytes() + ReadCost.MIN_KEY_BYTES;
             if (bytes < PAGE_BYTES) continue;
             read(pairs, earlier).forEach(action);
             pairs.clear();
@@ -303,7 +304,8 @@ final class RangeHistory {
             if (pair.earlier >= 0) selection.add(pair.history, pair.earlier);
             if (pair.later >= 0) selection.add(pair.history, pair.later);
         }
-        var next = store.optimisticRead(oldestRevision).fetch(selection).iterator();
+        var next =
+                store.reader().optimisticRead(oldestRevision).fetch(selection).iterator();
         var differences = new ArrayList<Difference>(pairs.size());
         for (var pair : pairs)
             differences.add(new Difference(pair.earlier < 0 ? null : next.next(), pair.later < 0 ? null : next.next()));

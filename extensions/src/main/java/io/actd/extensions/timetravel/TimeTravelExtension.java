@@ -3,7 +3,7 @@ package io.actd.extensions.timetravel;
 import io.actd.extensions.Extension;
 import io.actd.extensions.MemberSetup;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.mvcc.WriteListener;
+import io.actd.persistence.mvcc.revision.WriteListener;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.UndoRequest;

@@ -1,9 +1,8 @@
 package io.actd.extensions.timetravel;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.mvcc.RevisionEvents;
 import io.actd.persistence.mvcc.WriteTxn;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.AlarmType;
@@ -73,7 +72,7 @@ public record Undo(UndoRequest request) implements Command {
         return Effect.writing(new Writes.Events(plan::forEach), () -> {
             var txn = state.store().write();
             if (puts + response.getDeleted() > 0) plan.forEach(change -> write(change, txn, LeaseTable.of(state)));
-            var events = RevisionEvents.commit(txn);
+            var events = txn.commitWithEvents();
             return new Result(response.setHeader(state.header()).build(), null, events);
         });
     }

@@ -2,8 +2,8 @@ package io.actd.extensions.timetravel;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.UndoRequest;

@@ -1,7 +1,7 @@
 package io.actd.extensions.timetravel;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.UndoRequest;
@@ -41,8 +41,8 @@ record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, De
     @Override
     public Cost cost(State state) {
         var range = KeyRange.of(request.getKey(), request.getRangeEnd());
-        boolean large =
-                request.getAllowSteps() && state.store().indexedKeys(range, Command.MANY_KEYS) == Command.MANY_KEYS;
+        boolean large = request.getAllowSteps()
+                && state.store().index().indexedKeys(range, Command.MANY_KEYS) == Command.MANY_KEYS;
         return large ? Cost.SCAN : Cost.PAGE;
     }
 

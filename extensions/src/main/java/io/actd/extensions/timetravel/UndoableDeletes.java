@@ -1,8 +1,8 @@
 package io.actd.extensions.timetravel;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class UndoableDeletes {
     }
 
     private static boolean exists(ByteString key, MvccStore store) {
-        return store.modRevisionAt(key, store.revision()) > 0;
+        return store.index().modRevisionAt(key, store.revision()) > 0;
     }
 
     /** An operator recognizes {@code jobs/} sooner than {@code jobs/000}. But an undo of the folder must not reach other keys. */
@@ -42,8 +42,8 @@ public final class UndoableDeletes {
         if (run.folder().isEmpty() || run.folder().equals(run.prefix())) return run.prefix();
         var folder = KeyRange.ofPrefix(run.folder());
         var deleted = KeyRange.ofPrefix(run.prefix());
-        int others = store.indexedKeys(KeyRange.of(folder.key(), deleted.key()), 1)
-                + store.indexedKeys(KeyRange.of(deleted.end(), folder.end()), 1);
+        int others = store.index().indexedKeys(KeyRange.of(folder.key(), deleted.key()), 1)
+                + store.index().indexedKeys(KeyRange.of(deleted.end(), folder.end()), 1);
         return others == 0 ? run.folder() : run.prefix();
     }
 }

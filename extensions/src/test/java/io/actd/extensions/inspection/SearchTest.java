@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.persistence.mvcc.read.ReadCompactedException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.TxnRequest;

@@ -209,7 +209,7 @@ class TenantQuotaTest {
             put(ann, "ann/k", 1);
             TestServer.await(
                     "the space is free",
-                    () -> server.member().state().store().sizeBytes() < 2 << 20);
+                    () -> server.member().state().store().space().sizeBytes() < 2 << 20);
         }
     }
 
@@ -296,7 +296,7 @@ class TenantQuotaTest {
         TestServer.await("the space is free", () -> {
             delete("ann/k");
             flush();
-            return server.member().state().store().sizeBytes() < 1 << 20;
+            return server.member().state().store().space().sizeBytes() < 1 << 20;
         });
     }
 

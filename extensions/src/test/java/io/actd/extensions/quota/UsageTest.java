@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.PrefixUsage;
 import io.actd.protocol.extension.UsageRequest;

@@ -184,7 +184,7 @@ class UndoTest {
                 if (command.hasUndo() && result.outcome() instanceof Outcome.Success)
                     assertEquals(content(past), content(0));
                 machine.flush();
-                var run = machine.state().store().compactionRun();
+                var run = machine.state().store().compactor().nextRunnable();
                 if (run != null) run.step(1 + random.nextInt(8));
             }
         }

@@ -2,7 +2,7 @@ package io.actd.grpc.gateway;
 
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.Descriptors.Descriptor;
-import io.actd.persistence.mvcc.Encoding;
+import io.actd.persistence.mvcc.read.Encoding;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.requests.ResponseBody;

@@ -2,7 +2,7 @@ package io.actd.grpc.transport;
 
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.StreamedBody;
-import io.actd.persistence.mvcc.Encoding;
+import io.actd.persistence.mvcc.read.Encoding;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.Limit;
 import io.actd.requests.ResponseSink;

@@ -243,6 +243,21 @@ class ArchitectureTest {
                 .check(SERVER);
     }
 
+    /** These methods are public only because the packages of the store call each other. */
+    @Test
+    void otherPackages_doNotChangeThePartsOfTheStore() {
+        var methods =
+                "KeyIndex\\.|Compactor\\.schedule|StoreSpace\\.count|IndexCheckpoint\\.(stepUpTo|on)|KeyHistory\\.deleted";
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.actd.persistence.mvcc..")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "a part of the store changes",
+                        access -> access.getTarget().getFullName().matches(".*\\.(" + methods + ").*")))
+                .check(SERVER);
+    }
+
     @Test
     void registry_reachesTheMemberOnlyThroughRequests() {
         noClasses()

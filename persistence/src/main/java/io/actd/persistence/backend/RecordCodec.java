@@ -48,4 +48,10 @@ public final class RecordCodec {
             throw new IllegalStateException("unreadable record in bucket " + bucket, e);
         }
     }
+
+    /** The length of the common prefix. */
+    public static int sharedBytes(byte[] one, byte[] other) {
+        int mismatch = Arrays.mismatch(one, other);
+        return mismatch < 0 ? one.length : mismatch;
+    }
 }

@@ -3,6 +3,16 @@ package io.actd.persistence.mvcc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.mvcc.index.KeyHistory;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.index.KeySlice;
+import io.actd.persistence.mvcc.index.LazyTombstones;
+import io.actd.persistence.mvcc.index.ReadRevision;
+import io.actd.persistence.mvcc.read.ReadTxn;
+import io.actd.persistence.mvcc.revision.KeyValueDecoder;
+import io.actd.persistence.mvcc.revision.RevisionEvents;
+import io.actd.persistence.mvcc.revision.RevisionKeys;
+import io.actd.persistence.mvcc.revision.WriteListener;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
@@ -64,7 +74,7 @@ public final class WriteTxn {
     /** Returns the current key-value, including this write's changes, or null if the key is absent. */
     public @Nullable KeyValue get(ByteString key) {
         ranges++;
-        return store.optimisticRead(main).get(key);
+        return store.reader().optimisticRead(main).get(key);
     }
 
     /**
@@ -144,7 +154,7 @@ public final class WriteTxn {
     }
 
     private void deleteByKey(KeySlice slice, Consumer<ByteString> leased) {
-        for (var keys = slice.ascending(node -> node.live > 0); keys.next(); ) {
+        for (var keys = slice.ascendingLive(); keys.next(); ) {
             var history = keys.history();
             if (!history.isLive()) continue;
             var indexKey = keys.key();
@@ -162,8 +172,8 @@ public final class WriteTxn {
     /** Copies each leaf of the index once, and leaves it to the flush to encode and write the tombstones. */
     private void deleteByLeaf(KeySlice slice, Consumer<ByteString> leased) {
         events = List.of();
-        var tombstones = new LazyTombstones(store, slice, main, nextSub);
-        KeyNode.Update delete = (key, history) -> {
+        var tombstones = new LazyTombstones(store.backend, slice, main, nextSub);
+        KeyHistory.Update delete = (key, history) -> {
             if (!history.isLive() || !slice.contains(key)) return history;
             tombstones.add(key);
             return history.deleted(main, beginDelete(UnsafeByteOperations.unsafeWrap(key), history, leased));
@@ -198,6 +208,12 @@ public final class WriteTxn {
         for (var listener : listeners) listener.onCommit();
         store.finish(ownRevision(), addedKeys, nextSub, addedBytes);
         return ownRevision();
+    }
+
+    /** Commits, and returns the events, or null if nothing has changed. */
+    public @Nullable RevisionEvents commitWithEvents() {
+        long revision = commit();
+        return hasChanges() ? new RevisionEvents(revision, events) : null;
     }
 
     private void checkOpen() {

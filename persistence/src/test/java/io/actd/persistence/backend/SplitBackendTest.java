@@ -168,7 +168,8 @@ final class SplitBackendTest {
             var end = new WriteBatch();
             end.delete(Bucket.LEASE, new byte[] {-1, 1});
             backend.writeThrough(end);
-            MvccStore.load(backend, TestEnvironment.withCache(environment, 1000), (key, id) -> {})
+            MvccStore.load(backend, TestEnvironment.withCache(environment, 1000), 0, (key, id) -> {})
+                    .space()
                     .defragment(true, nanos -> {});
             assertTrue(backend.sizeBytes() < 1 << 20, backend.sizeBytes() + " bytes");
         }
@@ -182,7 +183,8 @@ final class SplitBackendTest {
                 record.put(Bucket.CLUSTER, new byte[] {(byte) start}, new byte[] {1});
                 backend.writeThrough(record);
                 assertTrue(backend.sizeBytes() < ETCD_EMPTY_BYTES, backend.sizeBytes() + " bytes");
-                MvccStore.load(backend, TestEnvironment.withCache(environment, 1000), (key, id) -> {})
+                MvccStore.load(backend, TestEnvironment.withCache(environment, 1000), 0, (key, id) -> {})
+                        .space()
                         .defragment(true, nanos -> {});
                 assertTrue(backend.sizeBytes() < ETCD_EMPTY_BYTES, backend.sizeBytes() + " bytes");
             }
@@ -230,11 +232,11 @@ final class SplitBackendTest {
             store.write(compaction, true);
         }
         try (var backend = new BufferedBackend(open(), failpoints)) {
-            var store = MvccStore.load(backend, TestEnvironment.withCache(environment, 1000), (key, id) -> {});
-            assertTrue(store.reclaimableBytes() >= 100_000);
-            store.defragment(true, nanos -> {});
-            assertEquals(0, store.reclaimableBytes());
-            assertTrue(store.sizeBytes() < ETCD_EMPTY_BYTES);
+            var store = MvccStore.load(backend, TestEnvironment.withCache(environment, 1000), 0, (key, id) -> {});
+            assertTrue(store.space().reclaimableBytes() >= 100_000);
+            store.space().defragment(true, nanos -> {});
+            assertEquals(0, store.space().reclaimableBytes());
+            assertTrue(store.space().sizeBytes() < ETCD_EMPTY_BYTES);
         }
     }
 }

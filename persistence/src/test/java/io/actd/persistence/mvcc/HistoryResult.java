@@ -3,7 +3,10 @@ package io.actd.persistence.mvcc;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.HistoryReader.Span;
+import io.actd.persistence.mvcc.read.HistoryReader;
+import io.actd.persistence.mvcc.read.HistoryReader.Span;
+import io.actd.persistence.mvcc.read.ReadCompactedException;
+import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.EtcdError;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +18,7 @@ public record HistoryResult(@Nullable EtcdError error, List<RevisionEvents> revi
     /** Reads at most {@code maxRevisions} of the revisions {@code from..to}, and checks the bound of each page. */
     public static HistoryResult read(
             MvccStore store, long from, long to, Predicate<ByteString> keys, int maxRevisions, long pageBytes) {
-        var reader = store.history(from, false);
+        var reader = store.reader().history(from, false);
         var span = Span.of(from, Math.min(Math.min(to, store.revision()), from + maxRevisions - 1));
         var changes = new ArrayList<HistoryReader.Change>();
         try {

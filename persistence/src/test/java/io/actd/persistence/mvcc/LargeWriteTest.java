@@ -16,6 +16,11 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.index.LazyTombstones;
+import io.actd.persistence.mvcc.read.HistoryReader;
+import io.actd.persistence.mvcc.revision.RevisionKeys;
+import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.persistence.testkit.SimulatedDisk;
 import java.lang.annotation.Retention;
@@ -55,7 +60,7 @@ final class LargeWriteTest {
     }
 
     private MvccStore load() {
-        return MvccStore.load(backend, TestEnvironment.of(new Failpoints(), Clock.system()), (key, lease) -> {});
+        return MvccStore.load(backend, TestEnvironment.of(new Failpoints(), Clock.system()), 0, (key, lease) -> {});
     }
 
     private void crash() {
@@ -176,12 +181,12 @@ final class LargeWriteTest {
     void deleteOfManyKeys_writesNothingBeforeTheFlush() {
         fill(MANY_KEYS, 100);
         long stored = storedBytes();
-        long inUse = store.sizeInUseBytes();
+        long inUse = store.space().sizeInUseBytes();
 
         deleteAll();
 
         assertEquals(stored, storedBytes());
-        long added = store.sizeInUseBytes() - inUse;
+        long added = store.space().sizeInUseBytes() - inUse;
         flush();
         assertEquals(stored + added, storedBytes(), 10); // the watermark has become longer
     }
@@ -221,7 +226,7 @@ final class LargeWriteTest {
 
     private List<String> events(long revision) {
         var events = new ArrayList<String>();
-        var history = store.history(revision, false);
+        var history = store.reader().history(revision, false);
         for (var rest = HistoryReader.Span.of(revision, revision); !rest.isEmpty(); ) {
             var page = history.read(rest, event -> 1, 777);
             for (var change : page.changes())
@@ -242,9 +247,9 @@ final class LargeWriteTest {
 
             store.compact(store.revision());
             flush();
-            for (var run = Objects.requireNonNull(store.compactionRun()); run.step(10_000); ) {}
+            for (var run = Objects.requireNonNull(store.compactor().nextRunnable()); run.step(10_000); ) {}
 
-            assertEquals(0, store.indexedKeys(ALL, 1));
+            assertEquals(0, store.index().indexedKeys(ALL, 1));
             for (int i = 1; i < MANY_KEYS; i++) {
                 assertTrue(records.next());
                 assertEquals(key(i, 0), ByteString.copyFrom(RevisionRecords.userKey(records.value())));

@@ -14,6 +14,8 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.mvcc.RecoverableStore.Command;
 import io.actd.persistence.mvcc.StoreModel.Op;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.mvcc.Event;
@@ -124,8 +126,10 @@ final class MvccStoreModelTest {
             assertEquals(model.hash(model.revision), member.store.hashKv(0).hash());
             var stored = new ArrayList<Integer>();
             member.backend.forEach(Bucket.KEY, (key, value) -> stored.add(key.length + value.length));
-            assertEquals(stored.size(), member.store.recordCount());
-            assertEquals(stored.stream().mapToLong(bytes -> bytes).sum(), member.store.sizeInUseBytes());
+            assertEquals(stored.size(), member.store.space().recordCount());
+            assertEquals(
+                    stored.stream().mapToLong(bytes -> bytes).sum(),
+                    member.store.space().sizeInUseBytes());
             member.crash();
             var leases = model.leases();
             leases.values().removeIf(lease -> lease == 0);
@@ -168,7 +172,7 @@ final class MvccStoreModelTest {
                 if (finished == null) continue;
                 var expected = expectedHashes.get(finished.revision());
                 keptHashes.put(finished.revision(), expected);
-                var kept = member.store.compactionHash(finished.revision());
+                var kept = member.store.compactor().hashAt(finished.revision());
                 if (expected != null)
                     assertEquals(expected.getFirst(), kept.orElseThrow().hash());
             }
@@ -176,7 +180,7 @@ final class MvccStoreModelTest {
 
         private void crash() {
             member.crash();
-            if (member.store.isLoadedFromCheckpoint()) startsFromCheckpoint++;
+            if (member.store.checkpoint().wasLoaded()) startsFromCheckpoint++;
             // Whether a compaction is resumed or applied again decides if its hash is kept.
             expectedHashes.clear();
             keptHashes.clear();
@@ -254,7 +258,7 @@ final class MvccStoreModelTest {
 
         private void checkPrevious(RevisionEvents revision) {
             long at = revision.revision();
-            var reader = member.store.history(at, true);
+            var reader = member.store.reader().history(at, true);
             for (var event : reader.withPrevious(revision.events())) {
                 boolean available = at > model.compacted && event.getKv().getCreateRevision() != at;
                 var expected = available ? model.at(at - 1).get(event.getKv().getKey()) : null;

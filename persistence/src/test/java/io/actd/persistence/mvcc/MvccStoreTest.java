@@ -11,6 +11,10 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.mvcc.RecoverableStore.Command;
 import io.actd.persistence.mvcc.StoreModel.Op;
+import io.actd.persistence.mvcc.compaction.PhysicalCompaction;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.revision.KeyValueDecoder;
+import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.mvcc.Event;
@@ -76,7 +80,7 @@ final class MvccStoreTest {
         put("key1234", "recent");
         delete("key4321");
         var visited = new ArrayList<String>();
-        var all = member.store.keys(KeyRange.ofPrefix(ByteString.EMPTY));
+        var all = member.store.index().keys(KeyRange.ofPrefix(ByteString.EMPTY));
         for (var keys = all.ascendingWithHistoryAfter(revision); keys.next(); )
             visited.add(new String(keys.key(), StandardCharsets.UTF_8));
         assertTrue(visited.containsAll(List.of("key1234", "key4321")));
@@ -91,7 +95,7 @@ final class MvccStoreTest {
         }
         long at = member.store.revision();
         for (long compacted = 100; compacted < at; compacted += 7) {
-            var before = member.store.incrementalHash(at, compacted);
+            var before = member.store.compactor().incrementalHash(at, compacted);
             while (before.step()) {}
             compact(compacted);
             member.compactAll();
@@ -104,14 +108,14 @@ final class MvccStoreTest {
         for (int i = 0; i < 50; i++) put("foo" + i % 7, "bar" + i);
         long at = member.store.revision();
         int whole = member.store.hashKv(at).hash();
-        var run = member.store.incrementalHash(at, -1);
+        var run = member.store.compactor().incrementalHash(at, -1);
         for (int i = 0; i < 10; i++) put("foo" + i % 7, "later");
         assertTrue(run.value().isEmpty());
         while (run.step()) {}
         assertEquals(OptionalInt.of(whole), run.value());
         compact(at);
         assertTrue(run.value().isEmpty());
-        assertFalse(member.store.incrementalHash(at, -1).step());
+        assertFalse(member.store.compactor().incrementalHash(at, -1).step());
     }
 
     @Test
@@ -168,7 +172,7 @@ final class MvccStoreTest {
         assertEquals(7, member.store.revision());
         assertEquals(7, member.store.compactedRevision());
         member.compactAll();
-        assertNull(member.store.compactionRun());
+        assertNull(member.store.compactor().nextRunnable());
         member.crash();
         assertEquals(7, member.store.revision());
         assertEquals(7, member.store.compactedRevision());
@@ -208,7 +212,7 @@ final class MvccStoreTest {
         assertEquals(List.of("a"), keys(RangeResult.read(member.store, all(), 0, 0)));
         assertEquals(3, txn.events().size());
         assertEquals(3, txn.commit());
-        try (var read = member.store.read(2)) { // spec TX-9
+        try (var read = member.store.reader().read(2)) { // spec TX-9
             assertEquals(1, read.range(all(), before, false).count());
             assertEquals(2, read.range(all(), between, false).count());
         }
@@ -233,11 +237,11 @@ final class MvccStoreTest {
         assertNull(member.store.compact(0));
         assertEquals(EtcdError.COMPACTED, member.store.compact(0));
         assertNull(member.store.compact(1));
-        assertNull(member.store.compactionRun(), "not flushed yet");
+        assertNull(member.store.compactor().nextRunnable(), "not flushed yet");
         member.flush();
         assertEquals(0, dueRun().revision());
         member.compactAll();
-        assertNull(member.store.compactionRun());
+        assertNull(member.store.compactor().nextRunnable());
     }
 
     @Test
@@ -279,13 +283,13 @@ final class MvccStoreTest {
     @Test
     void bytesInUse_shrinkWithCompactionAndSurviveRestart() {
         for (int i = 0; i < 50; i++) put("a", "v".repeat(100));
-        long before = member.store.sizeInUseBytes();
+        long before = member.store.space().sizeInUseBytes();
         compact(51);
         member.compactAll();
-        long after = member.store.sizeInUseBytes();
+        long after = member.store.space().sizeInUseBytes();
         assertTrue(after < before / 40, before + " -> " + after);
         member.crash();
-        assertEquals(after, member.store.sizeInUseBytes());
+        assertEquals(after, member.store.space().sizeInUseBytes());
     }
 
     @Test
@@ -328,7 +332,7 @@ final class MvccStoreTest {
     }
 
     private PhysicalCompaction dueRun() {
-        return Objects.requireNonNull(member.store.compactionRun());
+        return Objects.requireNonNull(member.store.compactor().nextRunnable());
     }
 
     private void put(String key, String value) {

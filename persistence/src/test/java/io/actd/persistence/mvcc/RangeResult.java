@@ -1,5 +1,8 @@
 package io.actd.persistence.mvcc;
 
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.index.ReadRevision;
+import io.actd.persistence.mvcc.read.ReadCompactedException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
@@ -19,7 +22,7 @@ public record RangeResult(@Nullable EtcdError error, long storeRevision, long co
         long current = store.revision();
         if (error != null) return new RangeResult(error, current, 0, List.of());
         long at = atRevision > 0 ? atRevision : current;
-        var pages = store.optimisticRead(at).range(range, ReadRevision.of(at), false);
+        var pages = store.reader().optimisticRead(at).range(range, ReadRevision.of(at), false);
         var kvs = new ArrayList<KeyValue>();
         try {
             while (kvs.addAll(pages.next(limit == 0 ? Long.MAX_VALUE : limit, 200))) {}

@@ -8,6 +8,7 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.mvcc.compaction.PhysicalCompaction;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -18,28 +19,28 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A store with its command log, so that it can crash and replay what was not flushed. */
-final class RecoverableStore {
+public final class RecoverableStore {
     /** A write, or a compaction if {@code ops} is empty. */
-    record Command(List<StoreModel.Op> ops, long compactAt) {}
+    public record Command(List<StoreModel.Op> ops, long compactAt) {}
 
     private static final byte[] INDEX = "consistent_index".getBytes(StandardCharsets.US_ASCII);
 
-    final Failpoints failpoints;
+    public final Failpoints failpoints;
     private final Environment environment;
-    final List<Command> log = new ArrayList<>();
+    public final List<Command> log = new ArrayList<>();
     private final UnaryOperator<Backend> reopen;
     private Backend delegate;
     private BufferedBackend.@Nullable Flush flush;
-    BufferedBackend backend;
-    MvccStore store;
-    Map<ByteString, Long> leasedKeys = Map.of();
+    public BufferedBackend backend;
+    public MvccStore store;
+    public Map<ByteString, Long> leasedKeys = Map.of();
 
     /** {@code reopen} turns a backend in use into one that has lost its unsynced writes. */
-    RecoverableStore(Backend delegate, UnaryOperator<Backend> reopen) {
+    public RecoverableStore(Backend delegate, UnaryOperator<Backend> reopen) {
         this(TestEnvironment.of(new Failpoints()), delegate, reopen);
     }
 
-    RecoverableStore(Environment environment, Backend delegate, UnaryOperator<Backend> reopen) {
+    public RecoverableStore(Environment environment, Backend delegate, UnaryOperator<Backend> reopen) {
         this.environment = environment;
         this.failpoints = environment.failpoints();
         this.delegate = delegate;
@@ -50,12 +51,12 @@ final class RecoverableStore {
 
     private MvccStore load() {
         var keyValues = new HashMap<ByteString, Long>();
-        var loaded = MvccStore.load(backend, TestEnvironment.withCache(environment, 20_000), keyValues::put);
+        var loaded = MvccStore.load(backend, TestEnvironment.withCache(environment, 20_000), 0, keyValues::put);
         leasedKeys = keyValues;
         return loaded;
     }
 
-    void apply(Command command) {
+    public void apply(Command command) {
         log.add(command);
         replay(log.size() - 1);
     }
@@ -78,37 +79,38 @@ final class RecoverableStore {
         backend.put(Bucket.META, INDEX, ByteBuffer.allocate(8).putLong(at + 1).array());
     }
 
-    void beginFlush() {
+    public void beginFlush() {
         if (flush == null) flush = backend.beginFlush();
     }
 
-    void endFlush() {
+    public void endFlush() {
         if (flush != null) flush.run();
         flush = null;
     }
 
-    void flush() {
+    public void flush() {
         endFlush();
         beginFlush();
         endFlush();
     }
 
     /** Runs one step of a pending compaction, and returns the run if this step finished it. */
-    @Nullable
-    PhysicalCompaction compactSome(int records) {
-        var run = store.compactionRun();
+    public @Nullable PhysicalCompaction compactSome(int records) {
+        var run = store.compactor().nextRunnable();
         return run == null || run.step(records) ? null : run;
     }
 
-    void compactAll() {
+    public void compactAll() {
         flush();
-        for (var run = store.compactionRun(); run != null; run = store.compactionRun()) {
+        for (var run = store.compactor().nextRunnable();
+                run != null;
+                run = store.compactor().nextRunnable()) {
             while (run.step(3)) {}
         }
     }
 
     /** Loses the buffer, opens again, and applies the rest of the log. */
-    void crash() {
+    public void crash() {
         flush = null;
         delegate = reopen.apply(delegate);
         backend = new BufferedBackend(delegate, failpoints);
@@ -118,11 +120,11 @@ final class RecoverableStore {
         for (int at = applied; at < log.size(); at++) replay(at);
     }
 
-    void close() {
+    public void close() {
         backend.close();
     }
 
-    int hash(long atRevision) {
+    public int hash(long atRevision) {
         var result = store.hashKv(atRevision);
         assertEquals(null, result.error());
         return result.hash();

@@ -6,6 +6,7 @@ import io.actd.persistence.backend.SplitBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.mvcc.checkpoint.IndexCheckpoint;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.persistence.testkit.SimulatedDisk;
 import java.nio.file.Path;
@@ -15,12 +16,13 @@ import java.util.Map;
 import java.util.Random;
 
 /** The files of a store on a simulated disk: blob files and a checkpoint, with the two databases in memory. */
-final class StoreFiles {
-    static final Path DIRECTORY = Path.of("/store");
-    static final Path CHECKPOINT = DIRECTORY.resolve(SplitBackend.CHECKPOINT).resolve(IndexCheckpoint.NAME);
-    static final Path BLOBS = DIRECTORY.resolve(BlobBackend.BLOBS);
+public final class StoreFiles {
+    public static final Path DIRECTORY = Path.of("/store");
+    public static final Path CHECKPOINT =
+            DIRECTORY.resolve(SplitBackend.CHECKPOINT).resolve(IndexCheckpoint.NAME);
+    public static final Path BLOBS = DIRECTORY.resolve(BlobBackend.BLOBS);
 
-    final SimulatedDisk disk = new SimulatedDisk();
+    public final SimulatedDisk disk = new SimulatedDisk();
     private final Map<Path, MemoryBackend> databases = new HashMap<>();
     private final Random random;
     private final BlobBackend.Sizes sizes;
@@ -45,13 +47,13 @@ final class StoreFiles {
         }
     };
 
-    StoreFiles(Random random, BlobBackend.Sizes sizes) {
+    public StoreFiles(Random random, BlobBackend.Sizes sizes) {
         this.random = random;
         this.sizes = sizes;
     }
 
     /** Opens the store. Each of its crashes is a power loss. */
-    RecoverableStore open() {
+    public RecoverableStore open() {
         var environment = new Environment(clock, disk, random, new Failpoints());
         return new RecoverableStore(environment, openBackend(environment), previous -> {
             disk.crash(random);
@@ -66,7 +68,7 @@ final class StoreFiles {
     }
 
     /** Writes the checkpoint that is due, if there is one. */
-    void saveCheckpoint(MvccStore store) {
+    public void saveCheckpoint(MvccStore store) {
         for (long delay = store.checkpoint().delayNanos();
                 delay >= 0;
                 delay = store.checkpoint().delayNanos()) {

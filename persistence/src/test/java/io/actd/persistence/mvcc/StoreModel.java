@@ -3,6 +3,8 @@ package io.actd.persistence.mvcc;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,19 +17,19 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** A minimal model of the specified store: a list of changes that is searched linearly. */
-final class StoreModel {
+public final class StoreModel {
     /** {@code kv} of a deletion holds the key alone. */
-    record Change(long main, int sub, KeyValue kv, boolean deleted) {}
+    public record Change(long main, int sub, KeyValue kv, boolean deleted) {}
 
     /** One key or range to put or delete within a write. */
-    record Op(KeyRange range, @Nullable ByteString value, long lease) {}
+    public record Op(KeyRange range, @Nullable ByteString value, long lease) {}
 
-    List<Change> changes = new ArrayList<>();
-    long revision = 1;
-    long compacted = -1;
+    public List<Change> changes = new ArrayList<>();
+    public long revision = 1;
+    public long compacted = -1;
 
     /** Returns the key-values at a revision, by key. */
-    SortedMap<ByteString, KeyValue> at(long atRevision) {
+    public SortedMap<ByteString, KeyValue> at(long atRevision) {
         var keyValues = new TreeMap<ByteString, KeyValue>(ByteString.unsignedLexicographicalComparator());
         for (var change : changes) {
             if (change.main > atRevision) break;
@@ -40,14 +42,14 @@ final class StoreModel {
         return keyValues;
     }
 
-    List<KeyValue> range(KeyRange range, long atRevision) {
+    public List<KeyValue> range(KeyRange range, long atRevision) {
         return at(atRevision).values().stream()
                 .filter(kv -> range.contains(kv.getKey()))
                 .toList();
     }
 
     /** Executes one write, which uses a revision only if it changes something (spec R-2). */
-    void write(List<Op> ops) {
+    public void write(List<Op> ops) {
         long main = revision + 1;
         int sub = 0;
         for (var op : ops) {
@@ -76,7 +78,7 @@ final class StoreModel {
     }
 
     /** Spec C-4, FM-67. */
-    void compact(long atRevision) {
+    public void compact(long atRevision) {
         var newest = newestAt(atRevision);
         changes.removeIf(change -> change.main <= atRevision
                 && (!change.equals(newest.get(change.kv.getKey())) || (change.deleted && change.main < atRevision)));
@@ -92,7 +94,7 @@ final class StoreModel {
     }
 
     /** Spec MT-15. */
-    int hash(long atRevision) {
+    public int hash(long atRevision) {
         var keep = new HashSet<>(newestAt(atRevision).values());
         keep.removeIf(Change::deleted);
         var crc = new CRC32C();
@@ -110,7 +112,7 @@ final class StoreModel {
         return (int) crc.getValue();
     }
 
-    Map<ByteString, Long> leases() {
+    public Map<ByteString, Long> leases() {
         var leases = new HashMap<ByteString, Long>();
         at(revision).forEach((key, kv) -> leases.put(key, kv.getLease()));
         return leases;

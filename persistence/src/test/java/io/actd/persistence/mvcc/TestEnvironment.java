@@ -10,11 +10,11 @@ import java.util.Random;
 public final class TestEnvironment {
     private TestEnvironment() {}
 
-    static Environment of(Failpoints failpoints) {
+    public static Environment of(Failpoints failpoints) {
         return of(failpoints, Clock.system());
     }
 
-    static Environment of(Failpoints failpoints, Clock clock) {
+    public static Environment of(Failpoints failpoints, Clock clock) {
         return new Environment(clock, new SystemDisk(), new Random(1), failpoints);
     }
 

@@ -2,7 +2,7 @@ package io.actd.requests.kv;
 
 import com.google.protobuf.Message;
 import io.actd.actors.watch.OutgoingResponse;
-import io.actd.persistence.mvcc.Encoding;
+import io.actd.persistence.mvcc.read.Encoding;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.ResponseFormat;
 import io.actd.requests.ResponseWriter;

@@ -3,7 +3,7 @@ package io.actd.requests.kv;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
-import io.actd.persistence.mvcc.Encoding;
+import io.actd.persistence.mvcc.read.Encoding;
 import io.actd.protocol.api.RangeStreamResponse;
 import io.actd.requests.ResponseBody;
 import io.actd.statemachine.range.RangePages;

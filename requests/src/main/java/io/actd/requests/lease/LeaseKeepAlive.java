@@ -4,7 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.actors.api.ResponseCallback;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.requests.Call;

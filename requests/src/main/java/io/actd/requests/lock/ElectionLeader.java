@@ -37,7 +37,7 @@ public record ElectionLeader(LeaderRequest request, boolean required) implements
     public Result read(State state, Permissions caller) {
         while (true) {
             var header = state.header();
-            var key = state.store().firstCreatedKey(WaitQueues.keyRange(request.getName()));
+            var key = state.store().index().firstCreatedKey(WaitQueues.keyRange(request.getName()));
             if (key == null && required) throw WaitQueues.failure("election: no leader");
             if (key == null) return Result.of(LeaderResponse.newBuilder().setHeader(header));
             header = state.header();

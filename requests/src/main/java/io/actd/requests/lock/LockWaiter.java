@@ -2,7 +2,7 @@ package io.actd.requests.lock;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
@@ -134,7 +134,7 @@ final class LockWaiter {
 
     private CompletionStage<Acquired> waitForPredecessor(QueueEntry entry, boolean waited) {
         var predecessor =
-                call.member().state().store().lastCreatedKey(WaitQueues.keyRange(name), entry.createRevision());
+                call.member().state().store().index().lastCreatedKey(WaitQueues.keyRange(name), entry.createRevision());
         if (!exists(entry.key(), entry.createRevision())) throw WaitQueues.failure(SESSION_EXPIRED);
         if (predecessor != null) {
             return watchPredecessor(entry, predecessor)
@@ -160,7 +160,8 @@ final class LockWaiter {
 
     /** Whether the key exists and was created at that revision or earlier. */
     private boolean exists(ByteString key, long createdBy) {
-        return call.member().state().store().lastCreatedKey(KeyRange.of(key, ByteString.EMPTY), createdBy + 1) != null;
+        return call.member().state().store().index().lastCreatedKey(KeyRange.of(key, ByteString.EMPTY), createdBy + 1)
+                != null;
     }
 
     private synchronized DeletionWatch watchPredecessor(QueueEntry entry, ByteString predecessor) {

@@ -3,7 +3,7 @@ package io.actd.requests.lock;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchResponse;

@@ -2,9 +2,9 @@ package io.actd.requests.lock;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.index.ReadRevision;
+import io.actd.persistence.mvcc.read.ReadCost;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -32,7 +32,7 @@ final class WaitQueues {
     /** TTL of a lease that the server grants on the caller's behalf (spec LK-2). */
     private static final long LEASE_TTL_SECONDS = 60;
 
-    private static final long SHORT_QUEUE_BYTES = 64L * MvccStore.MIN_KEY_COST_BYTES;
+    private static final long SHORT_QUEUE_BYTES = 64L * ReadCost.MIN_KEY_BYTES;
 
     private WaitQueues() {}
 
@@ -49,7 +49,8 @@ final class WaitQueues {
     /** Whether the queue may be searched on any thread. Any number of keys may lie under a name. */
     static boolean isShort(ByteString name, State state) {
         var now = ReadRevision.of(state.store().revision());
-        return state.store().readCost(keyRange(name), now, 0, SHORT_QUEUE_BYTES).bytes() <= SHORT_QUEUE_BYTES;
+        var cost = state.store().reader().readCost(keyRange(name), now, 0, SHORT_QUEUE_BYTES, false);
+        return cost.bytes() <= SHORT_QUEUE_BYTES;
     }
 
     /** Spec LK-1. */

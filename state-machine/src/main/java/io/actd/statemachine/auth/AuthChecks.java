@@ -1,7 +1,7 @@
 package io.actd.statemachine.auth;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.statemachine.lease.LeaseView;

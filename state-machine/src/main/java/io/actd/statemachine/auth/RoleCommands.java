@@ -4,7 +4,7 @@ import static io.actd.statemachine.auth.AuthTable.change;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthRoleAddRequest;
 import io.actd.protocol.api.AuthRoleAddResponse;

@@ -7,7 +7,7 @@ import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.EmptyBackend;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.InternalRaftRequest;

@@ -2,7 +2,7 @@ package io.actd.statemachine.kv;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.mvcc.KeyValue;
 

@@ -1,6 +1,6 @@
 package io.actd.statemachine.kv;
 
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.PutOptions;
@@ -39,7 +39,7 @@ public record DeleteRange(DeleteRangeRequest request) implements Command {
     static int visitedKeys(DeleteRangeRequest delete, State state, int limit) {
         return delete.getRangeEnd().isEmpty()
                 ? 0
-                : state.store().indexedKeys(KeyRange.of(delete.getKey(), delete.getRangeEnd()), limit);
+                : state.store().index().indexedKeys(KeyRange.of(delete.getKey(), delete.getRangeEnd()), limit);
     }
 
     @Override

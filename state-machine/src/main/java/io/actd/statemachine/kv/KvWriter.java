@@ -2,10 +2,9 @@ package io.actd.statemachine.kv;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.mvcc.ReadRevision;
-import io.actd.persistence.mvcc.RevisionEvents;
 import io.actd.persistence.mvcc.WriteTxn;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.index.ReadRevision;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
@@ -122,7 +121,7 @@ final class KvWriter {
     /** @param withHeader returns the response, given its header */
     Result commit(Function<ResponseHeader, Message.Builder> withHeader) {
         txn.countRanges(reads.count());
-        var events = RevisionEvents.commit(txn);
+        var events = txn.commitWithEvents();
         var response = withHeader.apply(state.header()).build();
         return new Result(response, reads.count() == 0 ? null : reads.build(state.store(), response), events);
     }

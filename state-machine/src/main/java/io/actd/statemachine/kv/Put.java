@@ -1,7 +1,7 @@
 package io.actd.statemachine.kv;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.SequentialKeys;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -59,7 +59,7 @@ public record Put(PutRequest request, PutOptions options) implements Command {
 
     /** A put that keeps the value stores it again. */
     static long spaceBytes(PutRequest put, State state) {
-        if (put.getIgnoreValue()) return OVERHEAD_BYTES + state.store().liveBytes(put.getKey());
+        if (put.getIgnoreValue()) return OVERHEAD_BYTES + state.store().index().liveBytes(put.getKey());
         return OVERHEAD_BYTES + put.getKey().size() + put.getValue().size();
     }
 

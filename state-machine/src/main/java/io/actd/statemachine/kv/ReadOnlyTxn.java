@@ -1,7 +1,7 @@
 package io.actd.statemachine.kv;
 
 import com.google.common.collect.Iterables;
-import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.persistence.mvcc.index.ReadRevision;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.RequestOp;
@@ -53,7 +53,7 @@ public record ReadOnlyTxn(TxnRequest request) implements Query {
         var before = new TxnReadView(store);
         var path = TxnPath.choose(before, request);
         KvChecks.check(state, before, path.leaves(), PutOptions.getDefaultInstance());
-        store.read(before.revision()).close(); // throws if a compaction may have hidden keys from the compares
+        store.reader().read(before.revision()).close(); // throws if a compaction may have hidden keys from the compares
         var reads = new DeferredResponse.Builder();
         var response =
                 path.execute(op -> KvWriter.range(op.getRequestRange(), ReadRevision.of(before.revision()), reads));

@@ -1,7 +1,7 @@
 package io.actd.statemachine.kv;
 
 import com.google.common.collect.Iterables;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.SequentialKeys;

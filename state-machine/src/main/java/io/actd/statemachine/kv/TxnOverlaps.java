@@ -2,7 +2,7 @@ package io.actd.statemachine.kv;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.api.RequestOp;
 import java.util.ArrayList;
 import java.util.HashSet;

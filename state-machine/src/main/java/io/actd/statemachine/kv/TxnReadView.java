@@ -1,9 +1,9 @@
 package io.actd.statemachine.kv;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.index.ReadRevision;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -44,13 +44,13 @@ final class TxnReadView {
     /** The mod revision of a key, 0 if it is absent. Unlike {@link #get}, it never reads the disk. */
     long modRevision(ByteString key) {
         reads++;
-        return store.modRevisionAt(key, revision);
+        return store.index().modRevisionAt(key, revision);
     }
 
     /** Whether all key-values of the range match; {@code ifEmpty} if there are none. Holds one page at a time. */
     boolean allMatch(KeyRange range, Predicate<KeyValue> test, boolean ifEmpty) {
         reads++;
-        try (var txn = store.read(revision)) {
+        try (var txn = store.reader().read(revision)) {
             var pages = txn.range(range, ReadRevision.of(revision), false);
             var page = pages.next(PAGE_BYTES);
             if (page.isEmpty()) return ifEmpty;

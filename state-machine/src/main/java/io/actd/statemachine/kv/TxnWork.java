@@ -2,8 +2,8 @@ package io.actd.statemachine.kv;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.persistence.mvcc.index.ReadRevision;
+import io.actd.persistence.mvcc.read.ReadCost;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.TxnRequest;
@@ -48,21 +48,23 @@ final class TxnWork {
     boolean comparesRecords() {
         return compared.stream()
                 .anyMatch(read -> !read.range().isSingle()
-                        || state.store().liveBytes(read.request().getKey()) > 0);
+                        || state.store().index().liveBytes(read.request().getKey()) > 0);
     }
 
     /** Rejects a txn whose ranges, without the largest, amount to more than two passes over the store. Only repeated ranges do. */
     void requireBounded() {
         if (compared.size() + deletes.size() <= 1) return;
         var store = state.store();
-        long left = ALLOWED_BYTES + 2 * (store.sizeInUseBytes() + store.recordCount() * MvccStore.MIN_KEY_COST_BYTES);
+        long left = ALLOWED_BYTES
+                + 2 * (store.space().sizeInUseBytes() + store.space().recordCount() * ReadCost.MIN_KEY_BYTES);
         Iterable<Long> costs = Iterables.concat(
-                Lists.transform(compared, read -> store.readCost(read.range(), read.revision(), 0, Long.MAX_VALUE)
+                Lists.transform(compared, read -> store.reader()
+                        .readCost(read.range(), read.revision(), 0, Long.MAX_VALUE, false)
                         .bytes()),
                 Lists.transform(
                         deletes,
                         delete -> (long) DeleteRange.visitedKeys(delete, state, Integer.MAX_VALUE)
-                                * MvccStore.MIN_KEY_COST_BYTES));
+                                * ReadCost.MIN_KEY_BYTES));
         long largest = 0;
         for (long cost : costs) {
             largest = Math.max(largest, cost);

@@ -1,8 +1,8 @@
 package io.actd.statemachine.lease;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -54,7 +54,7 @@ public record LeaseRevoke(LeaseRevokeRequest request, List<Long> grantIds) imple
                 var txn = state.store().write();
                 txn.markAsLeaseRevocation();
                 for (var key : keys) txn.delete(KeyRange.of(key, ByteString.EMPTY), leases::detach);
-                events = RevisionEvents.commit(txn);
+                events = txn.commitWithEvents();
             }
             leases.remove(request.getID());
             return new Result(

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
-import io.actd.persistence.mvcc.PackedKeyMap;
+import io.actd.persistence.mvcc.index.PackedKeyMap;
 import io.actd.protocol.extension.LeaseInfo;
 import io.actd.protocol.lease.Lease;
 import io.actd.statemachine.operation.Command;

@@ -2,7 +2,7 @@ package io.actd.statemachine.operation;
 
 import com.google.protobuf.Message;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.Feature;
 import io.actd.statemachine.range.DeferredResponse;
 import org.jspecify.annotations.Nullable;

@@ -3,11 +3,12 @@ package io.actd.statemachine.range;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.CacheMissException;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.ReadRevision;
-import io.actd.persistence.mvcc.ReadTxn;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.index.ReadRevision;
+import io.actd.persistence.mvcc.read.CacheMissException;
+import io.actd.persistence.mvcc.read.ReadCost;
+import io.actd.persistence.mvcc.read.ReadTxn;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.PutResponse;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable Read> reads) {
     /**
-     * Up to this {@link MvccStore.ReadCost cost}, a response is built in memory, on a thread that is shared with other
+     * Up to this {@link ReadCost cost}, a response is built in memory, on a thread that is shared with other
      * requests.
      */
     private static final long SMALL_BYTES = 512 << 10;
@@ -111,11 +112,11 @@ public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable
      * nothing yet. For a write, call it before the next entry is applied, which may be a compaction.
      *
      * @param memory the reader grows it as needed, and closes it
-     * @throws io.actd.persistence.mvcc.ReadCompactedException if a compaction has been accepted above one of its
+     * @throws io.actd.persistence.mvcc.read.ReadCompactedException if a compaction has been accepted above one of its
      *     revisions
      */
     public ResponseReader open(MemoryBudgets.Reservation memory) {
-        return new ResponseReader(this, store.read(oldestRevision()), memory);
+        return new ResponseReader(this, store.reader().read(oldestRevision()), memory);
     }
 
     private long oldestRevision() {
@@ -144,11 +145,11 @@ public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable
     /**
      * Reads the whole response into memory without a limit, so it must be known to be small. Blocking I/O.
      *
-     * @throws io.actd.persistence.mvcc.ReadCompactedException if a compaction has passed one of its revisions; a new
+     * @throws io.actd.persistence.mvcc.read.ReadCompactedException if a compaction has passed one of its revisions; a new
      *     attempt at the request reads at a newer revision, or reports the compaction
      */
     public Message readAll() {
-        return readAll(store.optimisticRead(oldestRevision()));
+        return readAll(store.reader().optimisticRead(oldestRevision()));
     }
 
     /** Returns whether the response has only a few single keys. */
@@ -173,7 +174,7 @@ public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable
     /** Like {@link #readAll()} for a point read of small, cached records; otherwise returns null. Does not block. */
     public @Nullable Message readIfCached() {
         try {
-            return isPointRead() ? readAll(store.cachedRead(oldestRevision())) : null;
+            return isPointRead() ? readAll(store.reader().cachedRead(oldestRevision())) : null;
         } catch (CacheMissException e) {
             return null;
         }

@@ -3,10 +3,11 @@ package io.actd.statemachine.range;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.Encoding;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.ReadCompactedException;
-import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.persistence.mvcc.index.ReadRevision;
+import io.actd.persistence.mvcc.read.Encoding;
+import io.actd.persistence.mvcc.read.ReadCompactedException;
+import io.actd.persistence.mvcc.read.ReadCost;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.RangeRequest;
@@ -89,7 +90,7 @@ public final class RangePages implements AutoCloseable {
             return;
         }
         var cost = cost(stores.get(), Long.MAX_VALUE);
-        long stored = Math.min(cost.bytes(), chunkBytes + cost.maxRecordBytes()) + MvccStore.MIN_KEY_COST_BYTES;
+        long stored = Math.min(cost.bytes(), chunkBytes + cost.maxRecordBytes()) + ReadCost.MIN_KEY_BYTES;
         reserveChunks(stored + stored / 32); // with the tags and lengths of the encoding
     }
 
@@ -97,7 +98,7 @@ public final class RangePages implements AutoCloseable {
         EtcdError.TOO_MANY_REQUESTS.throwIf(!memory.tryGrowTo(sortedBytes + RETAINED_CHUNKS * bytesEach));
     }
 
-    private MvccStore.ReadCost cost(MvccStore store, long maxBytes) {
+    private ReadCost cost(MvccStore store, long maxBytes) {
         return RangeScan.cost(
                 store, DeferredResponse.Read.of(rest.build(), ReadRevision.of(store.revision())), maxBytes);
     }
@@ -143,7 +144,7 @@ public final class RangePages implements AutoCloseable {
 
     private RangeScan scan(MvccStore store, DeferredResponse deferred) {
         var read = Objects.requireNonNull(deferred.reads().getFirst());
-        return new RangeScan(store.optimisticRead(read.revision().complete()), read, moreBytes -> {
+        return new RangeScan(store.reader().optimisticRead(read.revision().complete()), read, moreBytes -> {
             sortedBytes += moreBytes;
             reserveChunks(0);
         });
@@ -172,7 +173,7 @@ public final class RangePages implements AutoCloseable {
                         .build();
         boolean more = !rest.getCountOnly() && sent + limit < whole.getCount();
         boolean last = !more || limit == rest.getLimit();
-        reserveChunks(Math.max(keyValues.length(), rest.getCountOnly() ? 0 : limit * MvccStore.MIN_KEY_COST_BYTES));
+        reserveChunks(Math.max(keyValues.length(), rest.getCountOnly() ? 0 : limit * ReadCost.MIN_KEY_BYTES));
         var end = last ? whole.toBuilder().setMore(more).build() : RangeResponse.getDefaultInstance();
         var page = new Page(Encoding.concat(List.of(keyValues, Encoding.of(end))));
 

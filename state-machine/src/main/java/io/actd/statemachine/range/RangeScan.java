@@ -4,12 +4,13 @@ import com.google.common.collect.Lists;
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
-import io.actd.persistence.mvcc.Encoding;
-import io.actd.persistence.mvcc.IndexedKey;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.PagedRange;
-import io.actd.persistence.mvcc.ReadTxn;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.read.Encoding;
+import io.actd.persistence.mvcc.read.IndexedKey;
+import io.actd.persistence.mvcc.read.PagedRange;
+import io.actd.persistence.mvcc.read.ReadCost;
+import io.actd.persistence.mvcc.read.ReadTxn;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeRequest.SortOrder;
 import io.actd.protocol.api.RangeRequest.SortTarget;
@@ -59,13 +60,13 @@ public final class RangeScan {
         this.pages = txn.range(read.range(), read.revision(), descending);
     }
 
-    /** Returns an upper bound for the cost of a read, as {@link MvccStore#readCost} does. */
-    static MvccStore.ReadCost cost(MvccStore store, Read read, long maxBytes) {
+    /** Returns an upper bound for the cost of a read, as {@code StoreReader.readCost} does. */
+    static ReadCost cost(MvccStore store, Read read, long maxBytes) {
         var request = read.request();
         boolean ascending = isByKey(request) && request.getSortOrder() != SortOrder.DESCEND;
         long limit = ascending && !hasFilters(request) ? limit(request) : Long.MAX_VALUE;
-        return store.readCost(
-                read.range(), read.revision(), limit, maxBytes, request.getKeysOnly() && !isByValue(request));
+        return store.reader()
+                .readCost(read.range(), read.revision(), limit, maxBytes, request.getKeysOnly() && !isByValue(request));
     }
 
     List<KeyValue> readAll() {

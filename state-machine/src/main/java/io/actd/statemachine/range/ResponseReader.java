@@ -4,8 +4,8 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.Encoding;
-import io.actd.persistence.mvcc.ReadTxn;
+import io.actd.persistence.mvcc.read.Encoding;
+import io.actd.persistence.mvcc.read.ReadTxn;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.DeleteRangeResponse;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * the response, unless a range is sorted by something other than its keys.
  *
  * <p>Not thread-safe, except for {@link #close}. Reads block, and throw {@link RequestException} if the memory for
- * responses is exhausted, {@link io.actd.persistence.mvcc.ReadCompactedException} if a compaction could not wait any
+ * responses is exhausted, {@link io.actd.persistence.mvcc.read.ReadCompactedException} if a compaction could not wait any
  * longer, or {@link io.actd.persistence.backend.BackendClosedException} if the store was replaced or closed.
  */
 public final class ResponseReader implements AutoCloseable {

@@ -8,7 +8,7 @@ import io.actd.persistence.backend.StorageEngine;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.protocol.api.AlarmType;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.ConsistentIndex;

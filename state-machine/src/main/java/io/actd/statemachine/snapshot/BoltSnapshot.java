@@ -8,8 +8,8 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.bbolt.BoltWriter;
-import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.mvcc.revision.RevisionRecords;
+import io.actd.persistence.mvcc.space.StoreSpace;
 import io.actd.protocol.Feature;
 import io.actd.protocol.ServerVersion;
 import io.actd.statemachine.NamedBucket;
@@ -99,7 +99,7 @@ public final class BoltSnapshot implements OpenReaders.Reader {
         }
     }
 
-    private BoltSnapshot(MvccStore.FlushedView store, List<NamedBucket> buckets) throws IOException {
+    private BoltSnapshot(StoreSpace.FlushedView store, List<NamedBucket> buckets) throws IOException {
         this.buckets = buckets;
         this.view = store.view();
         long pages = otherPages() + BoltWriter.maxPages(store.maxRecords(), store.maxBytes(), MAX_REVISION_KEY_BYTES);
@@ -122,10 +122,10 @@ public final class BoltSnapshot implements OpenReaders.Reader {
                 onBytesMeasured.accept(all.value().length);
             }
         }
-        return of(new MvccStore.FlushedView(backend.view(), records, bytes), NamedBucket.ETCD);
+        return of(new StoreSpace.FlushedView(backend.view(), records, bytes), NamedBucket.ETCD);
     }
 
-    private static BoltSnapshot of(MvccStore.FlushedView store, List<NamedBucket> buckets) {
+    private static BoltSnapshot of(StoreSpace.FlushedView store, List<NamedBucket> buckets) {
         boolean started = false;
         try {
             var image = new BoltSnapshot(store, buckets);

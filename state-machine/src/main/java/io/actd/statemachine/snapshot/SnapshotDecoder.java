@@ -1,7 +1,7 @@
 package io.actd.statemachine.snapshot;
 
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.mvcc.revision.RevisionRecords;
 import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;

@@ -7,7 +7,7 @@ import io.actd.persistence.backend.Checksum;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.mvcc.ReceivedChanges;
+import io.actd.persistence.mvcc.checkpoint.ReceivedChanges;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.ConsistentIndex;
 import java.nio.ByteBuffer;
@@ -175,7 +175,7 @@ public final class SnapshotRestorer implements AutoCloseable {
             throw new CorruptSnapshotException("the interrupted transfer had newer revisions than the sender");
         write();
         if (completion.isEmpty()) throw new CorruptSnapshotException("the snapshot has no consistent index");
-        changes.finish(backend);
+        changes.finish();
         failpoints.hit("copy-before-complete");
         backend.write(completion, true);
         complete = true;

@@ -3,7 +3,7 @@ package io.actd.statemachine.auth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.auth.Permission;
 import java.util.ArrayList;
 import java.util.List;

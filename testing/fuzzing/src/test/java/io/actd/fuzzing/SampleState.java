@@ -95,9 +95,9 @@ public final class SampleState {
     static void flush(StateMachine state) {
         var flush = state.beginFlush();
         if (flush != null) flush.run();
-        for (var run = state.store().compactionRun();
+        for (var run = state.store().compactor().nextRunnable();
                 run != null;
-                run = state.store().compactionRun()) {
+                run = state.store().compactor().nextRunnable()) {
             while (run.step(100)) {}
         }
     }

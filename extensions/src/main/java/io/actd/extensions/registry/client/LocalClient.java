@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.actd.extensions.MemberSetup;
 import io.actd.extensions.OpenedMember;
 import io.actd.extensions.TenantPrefixes;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;

@@ -9,7 +9,7 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.server.Node;
 import io.actd.node.server.StartupException;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleAddRequest;

@@ -14,7 +14,7 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.server.Node;
 import io.actd.node.server.StartupException;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.InternalRaftRequest;

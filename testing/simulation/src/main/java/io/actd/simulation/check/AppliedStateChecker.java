@@ -4,8 +4,8 @@ import com.google.protobuf.Message;
 import io.actd.extensions.managed.ManagedTable;
 import io.actd.extensions.quota.QuotaTable;
 import io.actd.persistence.backend.CorruptStoreException;
-import io.actd.persistence.mvcc.HistoryReader.Span;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.read.HistoryReader.Span;
 import io.actd.simulation.cluster.Host;
 import io.actd.statemachine.StateMachine;
 import java.io.UncheckedIOException;
@@ -97,7 +97,7 @@ public final class AppliedStateChecker {
     private void checkChanges(String name, MvccStore store, long from) {
         var hashes = new TreeMap<Long, Integer>();
         for (var span = Span.of(from, store.revision()); !span.isEmpty(); ) {
-            var page = store.history(from, false).read(span, event -> 1, Long.MAX_VALUE);
+            var page = store.reader().history(from, false).read(span, event -> 1, Long.MAX_VALUE);
             for (var change : page.changes())
                 hashes.merge(
                         change.event().getKv().getModRevision(), change.event().hashCode(), (a, b) -> 31 * a + b);

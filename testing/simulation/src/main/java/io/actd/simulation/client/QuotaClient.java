@@ -3,7 +3,7 @@ package io.actd.simulation.client;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.extensions.quota.QuotaTable;
-import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthRoleAddRequest;
 import io.actd.protocol.api.AuthUserAddRequest;

@@ -359,7 +359,7 @@ final class MemberInstance implements ObservedJournal.Listener {
     private void onOpened(MemberApi api) {
         opened.complete(api);
         var store = api.state().store();
-        if (store.isLoadedFromCheckpoint()) host.startsFromCheckpoint++;
+        if (store.checkpoint().wasLoaded()) host.startsFromCheckpoint++;
         host.disk().onFilesOpened();
     }
 }

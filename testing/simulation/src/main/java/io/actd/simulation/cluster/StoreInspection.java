@@ -10,7 +10,7 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.statemachine.ConsistentIndex;
 import java.io.IOException;
@@ -57,7 +57,7 @@ public record StoreInspection(boolean loadable, long appliedIndex, long revision
                         directory, path -> FileBackend.read(path, disk), environment, BlobBackend.Sizes.DEFAULT);
                 var records = store.scan(Bucket.KEY, new byte[0], null)) {
             while (records.next()) {
-                revision = RevisionRecords.main(records.key());
+                revision = RevisionKeys.main(records.key());
                 try {
                     records.value();
                 } catch (DamagedRecordException e) {
@@ -71,7 +71,7 @@ public record StoreInspection(boolean loadable, long appliedIndex, long revision
 
     /** Returns whether the store has an intact copy of this record, or has compacted it. */
     public boolean covers(ByteString key) {
-        return RevisionRecords.main(key.toByteArray()) <= revision && !damaged.contains(key);
+        return RevisionKeys.main(key.toByteArray()) <= revision && !damaged.contains(key);
     }
 
     /** Returns whether the host has exactly one store, which has no damage. */

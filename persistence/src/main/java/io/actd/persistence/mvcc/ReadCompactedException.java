@@ -1,8 +1,0 @@
-package io.actd.persistence.mvcc;
-
-/** Thrown if a compaction may have deleted records that a read still needs. */
-public final class ReadCompactedException extends RuntimeException {
-    public ReadCompactedException(long revision) {
-        super("a compaction has invalidated a read at revision " + revision, null, false, false);
-    }
-}

@@ -1,0 +1,365 @@
+package io.actd.persistence.mvcc.index;
+
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node of the key index, a copy-on-write B+ tree. Each node counts the live keys below it, so counting needs no
+ * traversal.
+ *
+ * <p>A node is immutable, except that the history of a key may be replaced in place. Adding, creating or deleting a key
+ * copies the path to the root, so any root that a reader holds is a complete index.
+ */
+abstract sealed class KeyNode {
+    /** The maximum number of keys in a leaf, or children in a branch. A node has one more just before it is split. */
+    static final int MAX_FANOUT = 64;
+
+    /** The shallow size of a node. */
+    private static final int OBJECT_BYTES = 72;
+
+    /** The estimated heap of this subtree, in bytes. Writer only. */
+    long heapBytes;
+    /** The number of live keys in this subtree. */
+    final int live;
+    /** The set of live keys in this subtree has not changed since this revision. */
+    final long livenessRevision;
+    /** The smallest create revision of the live keys, or {@link Long#MAX_VALUE} if there are none. */
+    final long minCreateRevision;
+    /** The greatest create revision of the live keys, or 0 if there are none. */
+    final long maxCreateRevision;
+
+    // The next two fields change in place, like the histories. A reader sees them as of the published revision, or
+    // later.
+    /** No key in this subtree has a change after this revision. */
+    long lastChange;
+    /** A compaction below this revision removes nothing from this subtree. */
+    long compactableAt = Long.MAX_VALUE;
+
+    private KeyNode(int live, long livenessRevision, long minCreateRevision, long maxCreateRevision) {
+        this.live = live;
+        this.livenessRevision = livenessRevision;
+        this.minCreateRevision = minCreateRevision;
+        this.maxCreateRevision = maxCreateRevision;
+    }
+
+    /** Widens {@link #lastChange} and {@link #compactableAt} so that they hold for another history or subtree too. */
+    final void include(long otherLastChange, long otherCompactableAt) {
+        lastChange = Math.max(lastChange, otherLastChange);
+        compactableAt = Math.min(compactableAt, otherCompactableAt);
+    }
+
+    /** The heap for a reference to an array, and for the array unless it is null. */
+    static long heapBytes(byte @Nullable [] key) {
+        return Integer.BYTES + (key == null ? 0 : 20L + key.length);
+    }
+
+    /** Keys with their histories, in order. */
+    static final class Leaf extends KeyNode {
+        static final Leaf EMPTY = withAggregates(LeafEntries.EMPTY);
+
+        /** Only ever replaced by a repacked copy of the same entries. */
+        private volatile LeafEntries entries;
+
+        private Leaf(
+                LeafEntries entries, int live, long livenessRevision, long minCreateRevision, long maxCreateRevision) {
+            super(live, livenessRevision, minCreateRevision, maxCreateRevision);
+            this.entries = entries;
+            this.heapBytes = OBJECT_BYTES + entries.heapBytes();
+        }
+
+        private static Leaf withAggregates(LeafEntries entries) {
+            int live = 0;
+            long livenessRevision = 0;
+            long first = Long.MAX_VALUE;
+            long last = 0;
+            long lastChange = 0;
+            long compactableAt = Long.MAX_VALUE;
+            for (int at = 0; at < entries.size(); at++) {
+                var history = entries.history(at);
+                lastChange = Math.max(lastChange, history.lastChange());
+                compactableAt = Math.min(compactableAt, history.compactableAt());
+                livenessRevision = Math.max(livenessRevision, lastLivenessChange(history));
+                if (!history.isLive()) continue;
+                live++;
+                first = Math.min(first, history.createRevision);
+                last = Math.max(last, history.createRevision);
+            }
+            var leaf = new Leaf(entries, live, livenessRevision, first, last);
+            leaf.include(lastChange, compactableAt);
+            return leaf;
+        }
+
+        private static long lastLivenessChange(KeyHistory history) {
+            return history.isLive() ? history.createRevision : history.lastChange();
+        }
+
+        @Override
+        int size() {
+            return entries.size();
+        }
+
+        @Override
+        byte[] key(int at) {
+            return entries.key(at);
+        }
+
+        @Override
+        int search(byte[] key) {
+            return entries.search(key);
+        }
+
+        KeyHistory history(int at) {
+            return entries.history(at);
+        }
+
+        @Override
+        long setHistory(byte[] key, KeyHistory history) {
+            long before = heapBytes;
+            var present = entries;
+            include(history.lastChange(), history.compactableAt());
+            heapBytes += present.setHistory(search(key), history);
+            if (history.isPackable()) {
+                entries = present.repackIfWorthwhile();
+                heapBytes = OBJECT_BYTES + entries.heapBytes();
+            }
+            return heapBytes - before;
+        }
+
+        @Override
+        KeyNode with(byte[] key, KeyHistory history) {
+            int at = search(key);
+            var newEntries = at >= 0 ? entries.replaced(at, key, history) : entries.inserted(~at, key, history);
+            long oldCreateRevision = at >= 0 ? history(at).createRevision : 0;
+            boolean wasBound = oldCreateRevision == minCreateRevision
+                    || (oldCreateRevision != 0 && oldCreateRevision == maxCreateRevision);
+            // Keys of one transaction share their create revision, so the next key often keeps the bound in place.
+            if (wasBound && (at + 1 == size() || history(at + 1).createRevision != oldCreateRevision))
+                return withAggregates(newEntries);
+            boolean isLive = history.isLive();
+            var leaf = new Leaf(
+                    newEntries,
+                    live + (isLive ? 1 : 0) - (oldCreateRevision != 0 ? 1 : 0),
+                    Math.max(livenessRevision, lastLivenessChange(history)),
+                    isLive ? Math.min(minCreateRevision, history.createRevision) : minCreateRevision,
+                    Math.max(maxCreateRevision, history.createRevision));
+            leaf.include(lastChange, compactableAt);
+            leaf.include(history.lastChange(), history.compactableAt());
+            return leaf;
+        }
+
+        @Override
+        @Nullable
+        KeyNode withLeafUpdated(byte[] key, KeyHistory.Update update) {
+            var keys = new byte[size()][];
+            var histories = new KeyHistory[size()];
+            int kept = 0;
+            for (int at = 0; at < keys.length; at++) {
+                keys[kept] = key(at);
+                var history = update.apply(keys[kept], history(at));
+                if (history != null) histories[kept++] = history;
+            }
+            return kept == 0 ? null : withAggregates(LeafEntries.of(keys, histories, kept));
+        }
+
+        @Override
+        Leaf subNode(int from, int to) {
+            return withAggregates(entries.pack(from, to));
+        }
+    }
+
+    /** Nodes of equal height, in order. */
+    static final class Branch extends KeyNode {
+        /** The number of keys in a subtree that existed at a revision. */
+        record Count(ReadRevision revision, long keys) {}
+
+        /** The last count at an older revision. It stays valid, because creating or deleting a key copies this node. */
+        volatile @Nullable Count lastCount;
+
+        final KeyNode[] children;
+        /** A lower bound for the keys of each child; the first child may also have smaller keys. */
+        private final byte[][] keys;
+
+        private Branch(
+                byte[][] keys,
+                KeyNode[] children,
+                int live,
+                long livenessRevision,
+                long minCreateRevision,
+                long maxCreateRevision) {
+            super(live, livenessRevision, minCreateRevision, maxCreateRevision);
+            this.keys = keys;
+            this.children = children;
+        }
+
+        private static Branch withAggregates(byte[][] keys, KeyNode[] children) {
+            int live = 0;
+            long livenessRevision = 0;
+            long first = Long.MAX_VALUE;
+            long last = 0;
+            for (var child : children) {
+                live += child.live;
+                livenessRevision = Math.max(livenessRevision, child.livenessRevision);
+                first = Math.min(first, child.minCreateRevision);
+                last = Math.max(last, child.maxCreateRevision);
+            }
+            var branch = new Branch(keys, children, live, livenessRevision, first, last);
+            branch.heapBytes = OBJECT_BYTES;
+            for (var child : children) {
+                branch.heapBytes += Integer.BYTES + child.heapBytes;
+                branch.include(child.lastChange, child.compactableAt);
+            }
+            for (var key : keys) branch.heapBytes += heapBytes(key);
+            return branch;
+        }
+
+        @Override
+        long setHistory(byte[] key, KeyHistory history) {
+            long grown = children[childOf(key)].setHistory(key, history);
+            heapBytes += grown;
+            include(history.lastChange(), history.compactableAt());
+            return grown;
+        }
+
+        /** Returns the index of the only child that can contain the key. */
+        int childOf(byte[] key) {
+            int at = search(key);
+            return at >= 0 ? at : Math.max(0, ~at - 1);
+        }
+
+        @Override
+        int size() {
+            return keys.length;
+        }
+
+        @Override
+        byte[] key(int at) {
+            return keys[at];
+        }
+
+        @Override
+        int search(byte[] key) {
+            return Arrays.binarySearch(keys, key, Arrays::compareUnsigned);
+        }
+
+        @Override
+        KeyNode with(byte[] key, KeyHistory history) {
+            int at = childOf(key);
+            var child = children[at].with(key, history);
+            if (child.size() <= MAX_FANOUT) return replaced(at, child);
+            // Ascending inserts leave the left node full.
+            int splitAt = Arrays.equals(child.key(MAX_FANOUT), key) ? MAX_FANOUT : MAX_FANOUT / 2;
+            var newKeys = Arrays.copyOf(keys, keys.length + 1);
+            var newChildren = Arrays.copyOf(children, keys.length + 1);
+            System.arraycopy(keys, at + 1, newKeys, at + 2, keys.length - at - 1);
+            System.arraycopy(children, at + 1, newChildren, at + 2, keys.length - at - 1);
+            if (at == 0) newKeys[0] = child.key(0); // smaller keys may have been inserted
+            newKeys[at + 1] = child.key(splitAt);
+            newChildren[at] = child.subNode(0, splitAt);
+            newChildren[at + 1] = child.subNode(splitAt, MAX_FANOUT + 1);
+            return withAggregates(newKeys, newChildren);
+        }
+
+        private Branch replaced(int at, KeyNode child) {
+            var old = children[at];
+            var newChildren = children.clone();
+            newChildren[at] = child;
+            boolean recount = (old.minCreateRevision == minCreateRevision
+                            && child.minCreateRevision > minCreateRevision)
+                    || (old.maxCreateRevision == maxCreateRevision && child.maxCreateRevision < maxCreateRevision);
+            if (recount) return withAggregates(keys, newChildren);
+            var branch = new Branch(
+                    keys,
+                    newChildren,
+                    live - old.live + child.live,
+                    Math.max(livenessRevision, child.livenessRevision),
+                    Math.min(minCreateRevision, child.minCreateRevision),
+                    Math.max(maxCreateRevision, child.maxCreateRevision));
+            branch.heapBytes = heapBytes - old.heapBytes + child.heapBytes;
+            branch.include(lastChange, compactableAt);
+            branch.include(child.lastChange, child.compactableAt);
+            return branch;
+        }
+
+        @Override
+        @Nullable
+        KeyNode withLeafUpdated(byte[] key, KeyHistory.Update update) {
+            int at = childOf(key);
+            var child = children[at].withLeafUpdated(key, update);
+            if (child == null)
+                return keys.length == 1 ? null : withAggregates(removeAt(keys, at), removeAt(children, at));
+            var newChildren = children.clone();
+            newChildren[at] = child;
+            return withAggregates(keys, newChildren);
+        }
+
+        @Override
+        Branch subNode(int from, int to) {
+            return withAggregates(Arrays.copyOfRange(keys, from, to), Arrays.copyOfRange(children, from, to));
+        }
+    }
+
+    /** Turns a node into a valid root: adds a level if it is overfull, and removes levels that have a single child. */
+    static KeyNode root(@Nullable KeyNode node) {
+        if (node == null) return Leaf.EMPTY;
+        if (node.size() > MAX_FANOUT) {
+            int half = MAX_FANOUT / 2;
+            KeyNode[] halves = {node.subNode(0, half), node.subNode(half, node.size())};
+            return Branch.withAggregates(new byte[][] {node.key(0), node.key(half)}, halves);
+        }
+        return node instanceof Branch branch && branch.children.length == 1 ? root(branch.children[0]) : node;
+    }
+
+    /** Builds a tree from sorted, non-empty leaves. */
+    static KeyNode build(List<LeafEntries> leaves) {
+        var nodes = leaves.stream().map(Leaf::withAggregates).toArray(KeyNode[]::new);
+        while (nodes.length > 1) {
+            var parents = new KeyNode[Math.ceilDiv(nodes.length, MAX_FANOUT)];
+            for (int i = 0; i < parents.length; i++) {
+                var children = Arrays.copyOfRange(nodes, i * MAX_FANOUT, Math.min(nodes.length, (i + 1) * MAX_FANOUT));
+                parents[i] = Branch.withAggregates(
+                        Arrays.stream(children).map(child -> child.key(0)).toArray(byte[][]::new), children);
+            }
+            nodes = parents;
+        }
+        return nodes[0];
+    }
+
+    private static <T> T[] removeAt(T[] items, int at) {
+        var left = Arrays.copyOf(items, items.length - 1);
+        System.arraycopy(items, at + 1, left, at, left.length - at);
+        return left;
+    }
+
+    /** Returns the position of the first key at or above the given one, or the size if there is none. */
+    final int lowerBound(byte[] key) {
+        int at = search(key);
+        return at >= 0 ? at : ~at;
+    }
+
+    abstract int size();
+
+    /** Returns the key at a position. Keys are in ascending order. */
+    abstract byte[] key(int at);
+
+    /** Returns the position of the key, or the complement of its insertion point. */
+    abstract int search(byte[] key);
+
+    /** Returns the only leaf that can contain the key. */
+    final Leaf leafOf(byte[] key) {
+        var node = this;
+        while (node instanceof Branch branch) node = branch.children[branch.childOf(key)];
+        return (Leaf) node;
+    }
+
+    /** Replaces the history of a key with one of the same create revision. Returns the growth of {@link #heapBytes}. */
+    abstract long setHistory(byte[] key, KeyHistory history);
+
+    /** Returns a copy with a new history for a key that was added, created or deleted. */
+    abstract KeyNode with(byte[] key, KeyHistory history);
+
+    /** Returns a copy in which every key of one leaf is updated, or null if no key is left. It is the leaf that {@link #leafOf} finds. */
+    abstract @Nullable KeyNode withLeafUpdated(byte[] key, KeyHistory.Update update);
+
+    abstract KeyNode subNode(int lowerBound, int to);
+}

@@ -1,0 +1,113 @@
+package io.actd.persistence.mvcc.revision;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
+import io.actd.protocol.mvcc.Event;
+import io.actd.protocol.mvcc.KeyValue;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/**
+ * Decodes the values of revision records (spec FM-65). A value that is not a {@code KeyValue} means that the store is
+ * corrupt.
+ */
+public final class KeyValueDecoder {
+    private static final byte[] NO_KEY = new byte[0];
+
+    private KeyValueDecoder() {}
+
+    /** Decodes a key-value, which aliases the record's array instead of copying it. */
+    public static KeyValue parse(byte[] record) {
+        try {
+            var input = UnsafeByteOperations.unsafeWrap(record).newCodedInput();
+            input.enableAliasing(true);
+            return KeyValue.parser().parseFrom(input);
+        } catch (InvalidProtocolBufferException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Decodes a record of bucket {@code key} without its value. */
+    public static KeyChange change(byte[] recordKey, byte[] record) {
+        var key = NO_KEY;
+        int valueBytes = 0;
+        long createRevision = 0;
+        long version = 0;
+        long lease = 0;
+        try {
+            var input = CodedInputStream.newInstance(record);
+            for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+                switch (WireFormat.getTagFieldNumber(tag)) {
+                    case KeyValue.KEY_FIELD_NUMBER -> key = input.readByteArray();
+                    case KeyValue.CREATE_REVISION_FIELD_NUMBER -> createRevision = input.readInt64();
+                    case KeyValue.VERSION_FIELD_NUMBER -> version = input.readInt64();
+                    case KeyValue.VALUE_FIELD_NUMBER -> {
+                        valueBytes = input.readRawVarint32();
+                        input.skipRawBytes(valueBytes);
+                    }
+                    case KeyValue.LEASE_FIELD_NUMBER -> lease = input.readInt64();
+                    default -> input.skipField(tag);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        int recordBytes = RevisionKeys.isTombstone(recordKey) ? 0 : record.length;
+        return new KeyChange(
+                key,
+                RevisionKeys.main(recordKey),
+                RevisionKeys.sub(recordKey),
+                recordBytes,
+                key.length + valueBytes,
+                createRevision,
+                version,
+                lease);
+    }
+
+    /** Returns the size of a record without its create revision and version, which only the key's history knows. */
+    public static int baseBytes(ByteString key, ByteString value, long modRevision, long lease) {
+        int bytes = CodedOutputStream.computeBytesSize(KeyValue.KEY_FIELD_NUMBER, key)
+                + CodedOutputStream.computeInt64Size(KeyValue.MOD_REVISION_FIELD_NUMBER, modRevision);
+        if (!value.isEmpty()) bytes += CodedOutputStream.computeBytesSize(KeyValue.VALUE_FIELD_NUMBER, value);
+        if (lease != 0) bytes += CodedOutputStream.computeInt64Size(KeyValue.LEASE_FIELD_NUMBER, lease);
+        return bytes;
+    }
+
+    /** Returns the size of the whole record. */
+    public static int recordBytes(int baseBytes, long createRevision, long version) {
+        return baseBytes
+                + CodedOutputStream.computeInt64Size(KeyValue.CREATE_REVISION_FIELD_NUMBER, createRevision)
+                + CodedOutputStream.computeInt64Size(KeyValue.VERSION_FIELD_NUMBER, version);
+    }
+
+    /** Returns the length of {@link #tombstone}. */
+    public static int tombstoneBytes(byte[] key) {
+        return CodedOutputStream.computeByteArraySize(KeyValue.KEY_FIELD_NUMBER, key);
+    }
+
+    /** Encodes the value of a tombstone record. */
+    public static byte[] tombstone(byte[] key) {
+        return KeyValue.newBuilder()
+                .setKey(UnsafeByteOperations.unsafeWrap(key))
+                .build()
+                .toByteArray();
+    }
+
+    /** Returns the event of a record, without {@code prev_kv} (spec W-11). */
+    public static Event event(byte[] recordKey, KeyValue record) {
+        boolean deleted = RevisionKeys.isTombstone(recordKey);
+        return Event.newBuilder()
+                .setType(deleted ? Event.EventType.DELETE : Event.EventType.PUT)
+                .setKv(deleted ? deleted(record.getKey(), RevisionKeys.main(recordKey)) : record)
+                .build();
+    }
+
+    /** Returns the key-value of a DELETE event (spec W-11). */
+    public static KeyValue deleted(ByteString key, long modRevision) {
+        return KeyValue.newBuilder().setKey(key).setModRevision(modRevision).build();
+    }
+}
