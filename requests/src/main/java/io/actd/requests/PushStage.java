@@ -8,8 +8,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStageLogic;
-import org.apache.pekko.stream.stage.InHandler;
-import org.apache.pekko.stream.stage.OutHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,12 +44,7 @@ public final class PushStage<T> extends FlowStage<T, T> {
         return new Logic();
     }
 
-    private final class Logic extends GraphStageLogic implements InHandler, OutHandler {
-        Logic() {
-            super(shape);
-            setHandlers(in, out, this);
-        }
-
+    private final class Logic extends HandlerLogic {
         @Override
         public void onPush() {
             batches.add(new Batch<>(new ArrayDeque<>(List.of(grab(in))), new CompletableFuture<>()));

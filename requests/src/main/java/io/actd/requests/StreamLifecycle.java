@@ -3,8 +3,6 @@ package io.actd.requests;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStageLogic;
-import org.apache.pekko.stream.stage.InHandler;
-import org.apache.pekko.stream.stage.OutHandler;
 
 /** The last stage of every response stream. It ends the call with the stream, and fails the stream with the call. */
 final class StreamLifecycle extends FlowStage<ResponseBody, ResponseBody> {
@@ -19,12 +17,7 @@ final class StreamLifecycle extends FlowStage<ResponseBody, ResponseBody> {
         return new Logic();
     }
 
-    private final class Logic extends GraphStageLogic implements InHandler, OutHandler {
-        Logic() {
-            super(shape);
-            setHandlers(in, out, this);
-        }
-
+    private final class Logic extends HandlerLogic {
         @Override
         public void onPush() {
             var response = grab(in);

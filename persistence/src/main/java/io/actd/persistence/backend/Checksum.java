@@ -46,10 +46,10 @@ public final class Checksum {
         return (int) crc.getValue();
     }
 
-    /** Returns the position of the bit whose inversion gives an array this CRC-32C, or -1 if there is none. */
-    static long findFlippedBit(byte[] bytes, int crc) {
-        int syndrome = of(bytes) ^ crc;
-        long bit = (long) bytes.length * Byte.SIZE - 1;
+    /** Returns the position of the bit, among the last {@code length} bytes, whose inversion turns one CRC-32C into the other, or -1. */
+    public static long findFlippedBit(int stored, int computed, int length) {
+        int syndrome = stored ^ computed;
+        long bit = (long) length * Byte.SIZE - 1;
         for (int term = POLYNOMIAL; bit >= 0 && term != syndrome; bit--) term = timesX(term);
         return bit;
     }

@@ -32,7 +32,7 @@ public final class DamagedRecordException extends CorruptStoreException {
      * to learn the record's key, but must not be served: in a value of 1 MiB, one in 512 larger faults looks like a single bit.
      */
     public byte @Nullable [] withBitFlippedBack() {
-        long bit = Checksum.findFlippedBit(value, crc);
+        long bit = Checksum.findFlippedBit(crc, Checksum.of(value), value.length);
         if (bit < 0) return null;
         var corrected = value.clone();
         corrected[(int) (bit / Byte.SIZE)] ^= (byte) (1 << (bit % Byte.SIZE));

@@ -1,5 +1,6 @@
 package io.actd.persistence.wal;
 
+import io.actd.persistence.backend.Checksum;
 import java.util.OptionalInt;
 import java.util.zip.CRC32C;
 
@@ -19,7 +20,7 @@ public final class Crc32c {
     public void startFrom(int value) {
         crc.reset();
         if (value == 0) return;
-        int seed = unshift(~value, 32) ^ START;
+        int seed = unshift(~value) ^ START;
         for (int i = 0; i < 32; i += 8) crc.update(seed >>> i);
     }
 
@@ -35,24 +36,19 @@ public final class Crc32c {
      * Finds the single flipped bit that explains a mismatch. Returns its byte's index among the last {@code length}
      * bytes, {@code length} if it is in the stored checksum, or empty if no single bit explains it.
      *
-     * <p>A flipped bit changes the checksum by a value that depends only on its distance from the end. The method
-     * therefore runs the difference backwards until it is a single bit of the current byte. Other corruption looks like
-     * this with a probability of 8 length / 2³².
+     * <p>A flipped bit changes the checksum by a value that depends only on its distance from the end. Other
+     * corruption looks like this with a probability of 8 length / 2³².
      */
     static OptionalInt flippedByte(int stored, int computed, int length) {
-        int difference = stored ^ computed;
-        if (Integer.bitCount(difference) == 1) return OptionalInt.of(length);
-        for (int i = length - 1; i >= 0; i--) {
-            difference = unshift(difference, 8);
-            if ((difference & ~0xFF) == 0 && Integer.bitCount(difference) == 1) return OptionalInt.of(i);
-        }
-        return OptionalInt.empty();
+        if (Integer.bitCount(stored ^ computed) == 1) return OptionalInt.of(length);
+        long bit = Checksum.findFlippedBit(stored, computed, length);
+        return bit < 0 ? OptionalInt.empty() : OptionalInt.of((int) (bit / Byte.SIZE));
     }
 
-    /** Runs the register backwards over zero bits. */
-    private static int unshift(int register, int bits) {
+    /** Runs the register backwards over four zero bytes. */
+    private static int unshift(int register) {
         int s = register;
-        for (int i = 0; i < bits; i++) s = s < 0 ? ((s ^ POLYNOMIAL) << 1) | 1 : s << 1;
+        for (int i = 0; i < Integer.SIZE; i++) s = s < 0 ? ((s ^ POLYNOMIAL) << 1) | 1 : s << 1;
         return s;
     }
 }

@@ -29,8 +29,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStageLogic;
-import org.apache.pekko.stream.stage.InHandler;
-import org.apache.pekko.stream.stage.OutHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +82,7 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
         return new Logic();
     }
 
-    private final class Logic extends GraphStageLogic implements InHandler, OutHandler, WatchResponseSink {
+    private final class Logic extends HandlerLogic implements WatchResponseSink {
         private final CompletableFuture<ActorRef<WatchStream.Command>> opened = new CompletableFuture<>();
         private final AsyncCallback<ActorRef<WatchStream.Command>> onOpened = createAsyncCallback(this::opened);
         private final AsyncCallback<Throwable> onFailed = createAsyncCallback(this::failStage);
@@ -96,11 +94,6 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
         private int unacknowledged;
         /** True while a request waits until this member can validate the caller's token. */
         private boolean authenticating;
-
-        Logic() {
-            super(shape);
-            setHandlers(in, out, this);
-        }
 
         @Override
         public void onPush() {

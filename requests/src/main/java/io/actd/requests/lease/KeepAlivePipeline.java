@@ -19,8 +19,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStageLogic;
-import org.apache.pekko.stream.stage.InHandler;
-import org.apache.pekko.stream.stage.OutHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +47,7 @@ final class KeepAlivePipeline extends FlowStage<LeaseKeepAliveRequest, ResponseB
         return new Logic();
     }
 
-    private final class Logic extends GraphStageLogic implements InHandler, OutHandler {
+    private final class Logic extends HandlerLogic {
         private final boolean free =
                 WITH_FREE_STREAM.get(call).add(call.caller().connection());
 
@@ -64,11 +62,6 @@ final class KeepAlivePipeline extends FlowStage<LeaseKeepAliveRequest, ResponseB
 
         private final AsyncCallback<Logic> onFirstDone = createAsyncCallback(Logic::advance);
         private @Nullable CompletableFuture<Message> awaited;
-
-        Logic() {
-            super(shape);
-            setHandlers(in, out, this);
-        }
 
         @Override
         public void onPush() {

@@ -20,14 +20,15 @@ abstract sealed class KeyNode {
 
     /** The estimated heap of this subtree, in bytes. Writer only. */
     long heapBytes;
+    // The next four fields do not change once the volatile root of the index has published the node.
     /** The number of live keys in this subtree. */
-    final int live;
+    int live;
     /** The set of live keys in this subtree has not changed since this revision. */
-    final long livenessRevision;
+    long livenessRevision;
     /** The smallest create revision of the live keys, or {@link Long#MAX_VALUE} if there are none. */
-    final long minCreateRevision;
+    long minCreateRevision = Long.MAX_VALUE;
     /** The greatest create revision of the live keys, or 0 if there are none. */
-    final long maxCreateRevision;
+    long maxCreateRevision;
 
     // The next two fields change in place, like the histories. A reader sees them as of the published revision, or
     // later.
@@ -36,11 +37,23 @@ abstract sealed class KeyNode {
     /** A compaction below this revision removes nothing from this subtree. */
     long compactableAt = Long.MAX_VALUE;
 
-    private KeyNode(int live, long livenessRevision, long minCreateRevision, long maxCreateRevision) {
-        this.live = live;
-        this.livenessRevision = livenessRevision;
-        this.minCreateRevision = minCreateRevision;
-        this.maxCreateRevision = maxCreateRevision;
+    /** Adds a key to the aggregates of a node that is not published yet. */
+    final void aggregate(KeyHistory history) {
+        include(history.lastChange(), history.compactableAt());
+        livenessRevision = Math.max(livenessRevision, history.isLive() ? history.createRevision : history.lastChange());
+        if (!history.isLive()) return;
+        live++;
+        minCreateRevision = Math.min(minCreateRevision, history.createRevision);
+        maxCreateRevision = Math.max(maxCreateRevision, history.createRevision);
+    }
+
+    /** Adds a subtree to the aggregates of a node that is not published yet. */
+    final void aggregate(KeyNode other) {
+        include(other.lastChange, other.compactableAt);
+        livenessRevision = Math.max(livenessRevision, other.livenessRevision);
+        live += other.live;
+        minCreateRevision = Math.min(minCreateRevision, other.minCreateRevision);
+        maxCreateRevision = Math.max(maxCreateRevision, other.maxCreateRevision);
     }
 
     /** Widens {@link #lastChange} and {@link #compactableAt} so that they hold for another history or subtree too. */
@@ -61,37 +74,15 @@ abstract sealed class KeyNode {
         /** Only ever replaced by a repacked copy of the same entries. */
         private volatile LeafEntries entries;
 
-        private Leaf(
-                LeafEntries entries, int live, long livenessRevision, long minCreateRevision, long maxCreateRevision) {
-            super(live, livenessRevision, minCreateRevision, maxCreateRevision);
+        private Leaf(LeafEntries entries) {
             this.entries = entries;
             this.heapBytes = OBJECT_BYTES + entries.heapBytes();
         }
 
         private static Leaf withAggregates(LeafEntries entries) {
-            int live = 0;
-            long livenessRevision = 0;
-            long first = Long.MAX_VALUE;
-            long last = 0;
-            long lastChange = 0;
-            long compactableAt = Long.MAX_VALUE;
-            for (int at = 0; at < entries.size(); at++) {
-                var history = entries.history(at);
-                lastChange = Math.max(lastChange, history.lastChange());
-                compactableAt = Math.min(compactableAt, history.compactableAt());
-                livenessRevision = Math.max(livenessRevision, lastLivenessChange(history));
-                if (!history.isLive()) continue;
-                live++;
-                first = Math.min(first, history.createRevision);
-                last = Math.max(last, history.createRevision);
-            }
-            var leaf = new Leaf(entries, live, livenessRevision, first, last);
-            leaf.include(lastChange, compactableAt);
+            var leaf = new Leaf(entries);
+            for (int at = 0; at < entries.size(); at++) leaf.aggregate(entries.history(at));
             return leaf;
-        }
-
-        private static long lastLivenessChange(KeyHistory history) {
-            return history.isLive() ? history.createRevision : history.lastChange();
         }
 
         @Override
@@ -136,15 +127,10 @@ abstract sealed class KeyNode {
             // Keys of one transaction share their create revision, so the next key often keeps the bound in place.
             if (wasBound && (at + 1 == size() || history(at + 1).createRevision != oldCreateRevision))
                 return withAggregates(newEntries);
-            boolean isLive = history.isLive();
-            var leaf = new Leaf(
-                    newEntries,
-                    live + (isLive ? 1 : 0) - (oldCreateRevision != 0 ? 1 : 0),
-                    Math.max(livenessRevision, lastLivenessChange(history)),
-                    isLive ? Math.min(minCreateRevision, history.createRevision) : minCreateRevision,
-                    Math.max(maxCreateRevision, history.createRevision));
-            leaf.include(lastChange, compactableAt);
-            leaf.include(history.lastChange(), history.compactableAt());
+            var leaf = new Leaf(newEntries);
+            leaf.aggregate(this);
+            leaf.aggregate(history);
+            if (oldCreateRevision != 0) leaf.live--;
             return leaf;
         }
 
@@ -180,34 +166,17 @@ abstract sealed class KeyNode {
         /** A lower bound for the keys of each child; the first child may also have smaller keys. */
         private final byte[][] keys;
 
-        private Branch(
-                byte[][] keys,
-                KeyNode[] children,
-                int live,
-                long livenessRevision,
-                long minCreateRevision,
-                long maxCreateRevision) {
-            super(live, livenessRevision, minCreateRevision, maxCreateRevision);
+        private Branch(byte[][] keys, KeyNode[] children) {
             this.keys = keys;
             this.children = children;
         }
 
         private static Branch withAggregates(byte[][] keys, KeyNode[] children) {
-            int live = 0;
-            long livenessRevision = 0;
-            long first = Long.MAX_VALUE;
-            long last = 0;
-            for (var child : children) {
-                live += child.live;
-                livenessRevision = Math.max(livenessRevision, child.livenessRevision);
-                first = Math.min(first, child.minCreateRevision);
-                last = Math.max(last, child.maxCreateRevision);
-            }
-            var branch = new Branch(keys, children, live, livenessRevision, first, last);
+            var branch = new Branch(keys, children);
             branch.heapBytes = OBJECT_BYTES;
             for (var child : children) {
                 branch.heapBytes += Integer.BYTES + child.heapBytes;
-                branch.include(child.lastChange, child.compactableAt);
+                branch.aggregate(child);
             }
             for (var key : keys) branch.heapBytes += heapBytes(key);
             return branch;
@@ -268,16 +237,11 @@ abstract sealed class KeyNode {
                             && child.minCreateRevision > minCreateRevision)
                     || (old.maxCreateRevision == maxCreateRevision && child.maxCreateRevision < maxCreateRevision);
             if (recount) return withAggregates(keys, newChildren);
-            var branch = new Branch(
-                    keys,
-                    newChildren,
-                    live - old.live + child.live,
-                    Math.max(livenessRevision, child.livenessRevision),
-                    Math.min(minCreateRevision, child.minCreateRevision),
-                    Math.max(maxCreateRevision, child.maxCreateRevision));
+            var branch = new Branch(keys, newChildren);
+            branch.aggregate(this);
+            branch.aggregate(child);
+            branch.live -= old.live;
             branch.heapBytes = heapBytes - old.heapBytes + child.heapBytes;
-            branch.include(lastChange, compactableAt);
-            branch.include(child.lastChange, child.compactableAt);
             return branch;
         }
 

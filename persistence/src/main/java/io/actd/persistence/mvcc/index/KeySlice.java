@@ -75,25 +75,8 @@ public final class KeySlice {
 
     /** Returns the smallest live key, or null if there is none. Skips subtrees that have only deleted keys. */
     public byte @Nullable [] firstLiveKey() {
-        return firstLiveKey(index.root());
-    }
-
-    private byte @Nullable [] firstLiveKey(KeyNode node) {
-        if (node.live == 0) return null;
-        switch (node) {
-            case Leaf leaf -> {
-                int end = to == null ? leaf.size() : leaf.lowerBound(to);
-                for (int i = leaf.lowerBound(from); i < end; i++) {
-                    if (leaf.history(i).isLive()) return leaf.key(i);
-                }
-            }
-            case Branch branch -> {
-                int last = to == null ? branch.children.length - 1 : branch.childOf(to);
-                for (int i = branch.childOf(from); i <= last; i++) {
-                    var key = firstLiveKey(branch.children[i]);
-                    if (key != null) return key;
-                }
-            }
+        for (var keys = ascendingLive(); keys.next(); ) {
+            if (keys.history().isLive()) return keys.key();
         }
         return null;
     }
