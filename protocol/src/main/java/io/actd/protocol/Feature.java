@@ -15,9 +15,10 @@ public enum Feature {
     /** What etcd has too, which every member supports. */
     ETCD(0, ""),
     /**
-     * Everything that actd 0.2.0 adds to etcd. Entries carry times, the minimum TTL and the learner limit, a lease records its
+     * Everything that actd 0.3.0 adds to etcd. Entries carry times, the minimum TTL and the learner limit, a lease records its
      * grant, and an added member is bound to its first disk. Earlier entries, including those of a WAL that etcd wrote, are
-     * applied as etcd does. This build refuses a store with one of the levels 1 to 11, which no release has.
+     * applied as etcd does. This build refuses a store with one of the levels 1 to 12, which no supported release has.
+     * The text {@code 0.2.0} is part of the stored cluster version, so it must not change.
      */
     EXTENSIONS(13, "0.2.0");
 
@@ -34,7 +35,7 @@ public enum Feature {
         return level;
     }
 
-    /** The first release that has this feature, e.g. {@code 0.2.0}. */
+    /** The first release that has this feature. */
     public String since() {
         return since;
     }

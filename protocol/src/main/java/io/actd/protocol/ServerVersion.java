@@ -18,17 +18,14 @@ public record ServerVersion(int major, int minor, int level, String release) imp
     /** The release of actd. */
     public static final String ACTD = "0.3.0";
 
+    /** The oldest release of actd whose data this build reads. */
+    public static final String OLDEST_ACTD = "0.3.0";
+
     /** The cluster version until the versions of all members are known (spec MT-17). */
     public static final ServerVersion LOWEST = new ServerVersion(3, 0);
 
     /** The version of this build. */
     public static final ServerVersion CURRENT = of(Feature.latest());
-
-    /**
-     * A managed cluster of 0.2.0 has this level until its leader has heard from all initial members. Its entries are applied like
-     * those of {@link Feature#EXTENSIONS}, and all its members have that feature.
-     */
-    private static final int PROVISIONAL_LEVEL = 12;
 
     private static final Pattern TEXT =
             Pattern.compile("(\\d{1,4})\\.(\\d{1,4})(?:\\.[^+]*)?(?:\\+(\\d{1,4})\\.actd-(.+)|\\+.*)?");
@@ -63,10 +60,10 @@ public record ServerVersion(int major, int minor, int level, String release) imp
 
     /** Whether a server of this version supports the feature. */
     public boolean has(Feature feature) {
-        return level >= feature.level() || (level == PROVISIONAL_LEVEL && feature == Feature.EXTENSIONS);
+        return level >= feature.level();
     }
 
-    /** Returns whether this is the version of a build before actd 0.2.0, whose entries this build would apply differently. */
+    /** Returns whether only builds before {@link #OLDEST_ACTD} have this version. */
     public boolean isObsolete() {
         return level > 0 && !has(Feature.EXTENSIONS);
     }

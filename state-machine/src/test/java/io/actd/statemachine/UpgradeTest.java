@@ -106,23 +106,10 @@ class UpgradeTest {
     @Test
     void clusterVersionBeforeTheFirstRelease_stopsTheMember() {
         var machine = machine(2, 1, ServerVersion.CURRENT);
-        var failure = assertThrows(IllegalStateException.class, () -> raise(machine, "3.7.0+7.actd-0.1.0"));
+        var failure = assertThrows(IllegalStateException.class, () -> raise(machine, "3.7.0+12.actd-0.2.0"));
         assertEquals(
-                "the cluster version 3.7.0+7.actd-0.1.0 is older than this release supports; upgrade all members to actd 0.2.0 first",
+                "the cluster version 3.7.0+12.actd-0.2.0 is older than this release supports; upgrade all members to actd 0.3.0 first",
                 failure.getMessage());
-    }
-
-    /** A managed cluster of 0.2.0 gets this version if one of its initial members is absent when the first leader decides. */
-    @Test
-    void provisionalClusterVersionOfTheFirstRelease_isAppliedAndLoadedWithAllItsFeatures() {
-        var machine = machine(9, 1, ServerVersion.CURRENT);
-        raise(machine, "3.7.0+12.actd-0.2.0");
-        assertEquals(5, machine.grant(1, 5).getTTL());
-        machine.crash();
-        assertTrue(machine.state().members().allows(Feature.EXTENSIONS));
-        // The stored text is hashed, so it must stay the same as on the members of 0.2.0.
-        assertEquals(
-                "3.7.0+12.actd-0.2.0", String.valueOf(machine.state().members().version()));
     }
 
     /** If this fails, a member of that release would stop at an entry which the cluster allows. Add a feature for the new command or field. */

@@ -143,8 +143,7 @@ final class BackupRecorder {
             if (reader != null) {
                 clusterId = reader.clusterId();
                 lastMillis = reader.millis();
-                var page = reader.lastLogPage();
-                if (page == null) return; // actd 0.2.0 has written this series of etcd's events
+                var page = Objects.requireNonNull(reader.lastLogPage());
                 entries = new LogFetcher(page, reader.lastEntry(), reader.revision());
             }
         }

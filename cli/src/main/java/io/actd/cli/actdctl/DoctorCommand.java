@@ -63,7 +63,6 @@ final class DoctorCommand extends ClientCommand {
                 findings.add(failed(endpoint, call.exceptionNow(), best.isEmpty()));
         });
         compareClusters(calls).ifPresent(findings::addFirst);
-        if (best.isEmpty()) explainFailures(findings);
         var recent = response.getEventsList().stream().limit(events).toList();
         if (format().equals("json")) printJson(findings, recent, best.isPresent());
         else printText(findings, recent);
@@ -87,21 +86,21 @@ final class DoctorCommand extends ClientCommand {
                 .anyMatch(Set.of("no-quorum", "no-leader")::contains);
     }
 
-    /** actd 0.2.0 reports no incarnation, so its response matches any other. */
+    
     private static Optional<Finding> compareClusters(Map<URI, Future<DiagnoseResponse>> calls) {
         var responses = Maps.transformValues(
                 Maps.filterValues(calls, call -> call.state() == Future.State.SUCCESS), Future::resultNow);
         var ids = responses.values().stream().map(each -> each.getHeader().getClusterId());
         var incarnations = responses.values().stream()
                 .map(DiagnoseResponse::getIncarnation)
-                .filter(id -> id != 0);
+                ;
         if (ids.distinct().count() <= 1 && incarnations.distinct().count() <= 1) return Optional.empty();
         var evidence = new StringJoiner(" ");
-        responses.forEach((endpoint, each) -> evidence.add("%s has cluster ID %x%s and revision %d."
+        responses.forEach((endpoint, each) -> evidence.add("%s has cluster ID %x, incarnation %x and revision %d."
                 .formatted(
                         endpoint,
                         each.getHeader().getClusterId(),
-                        each.getIncarnation() == 0 ? "" : ", incarnation " + Long.toHexString(each.getIncarnation()),
+                        each.getIncarnation(),
                         each.getHeader().getRevision())));
         return Optional.of(Diagnosis.secondCluster(evidence.toString()).build());
     }
@@ -116,21 +115,7 @@ final class DoctorCommand extends ClientCommand {
                 .build();
     }
 
-    /** Without a quorum, nobody can log in to actd 0.2.0. */
-    private void explainFailures(List<Finding> findings) {
-        findings.stream()
-                .map(finding -> QuorumDiagnosis.explain(finding.getEvidence(), flags()))
-                .filter(text -> !text.isEmpty())
-                .findFirst()
-                .ifPresent(text -> findings.addFirst(Finding.newBuilder()
-                        .setCheck("no-leader")
-                        .setCritical(true)
-                        .setSummary("There is no leader")
-                        .setEvidence(text.strip().replaceAll("\\s+", " "))
-                        .setAdvice(
-                                "Start or reconnect the missing voters. A client certificate or a JWT gets a full diagnosis without a quorum.")
-                        .build()));
-    }
+
 
     private void printJson(List<Finding> findings, List<ClusterEvent> recent, boolean complete) {
         println(new GoJson()

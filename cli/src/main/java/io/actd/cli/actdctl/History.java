@@ -1,9 +1,7 @@
 package io.actd.cli.actdctl;
 
 import io.actd.cli.actdctl.ClientCommand.Range;
-import io.actd.cli.common.CommandException;
 import io.actd.cli.common.PointInTime;
-import io.actd.extensions.timetravel.Changes;
 import io.actd.protocol.extension.Change;
 import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ChangesResponse;
@@ -39,8 +37,6 @@ sealed interface History extends AutoCloseable permits ClusterHistory, BackupHis
             Function<ChangesRequest, ChangesResponse> pages, ChangesRequest.Builder request, Consumer<Change> action) {
         while (true) {
             var page = pages.apply(request.build());
-            if (Changes.hasFilter(request) && !page.getFiltered())
-                throw CommandException.error("this member is too old for --deletes-only and --exclude: upgrade it");
             page.getChangesList().forEach(action);
             request.setLimit(request.getLimit() - page.getChangesCount());
             if (request.getLimit() <= 0 || page.getNextPageToken().isEmpty()) return page;

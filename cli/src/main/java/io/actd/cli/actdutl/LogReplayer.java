@@ -5,7 +5,6 @@ import io.actd.cli.backup.RestorePoint;
 import io.actd.cli.backup.SavedSnapshot;
 import io.actd.cli.backup.SeriesReader;
 import io.actd.cli.common.CommandException;
-import io.actd.cli.common.PointInTime;
 import io.actd.cli.common.ProgressBar;
 import io.actd.extensions.backup.AppliedLog;
 import io.actd.node.extension.Extensions;
@@ -20,7 +19,6 @@ import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.restore.StoreBuilder;
 import java.io.IOException;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +37,6 @@ final class LogReplayer implements AutoCloseable {
     /** Null if the series has only snapshots. */
     private final @Nullable SeriesReader changes;
 
-    private final EventConverter events;
     private ReadLogResponse page = ReadLogResponse.getDefaultInstance();
 
     /** @param store has the records of the snapshot, and is closed by the caller */
@@ -48,7 +45,6 @@ final class LogReplayer implements AutoCloseable {
         this.backend = new BufferedBackend(store.flush(), DataDirBuilder.ENVIRONMENT.failpoints());
         this.state = open(backend);
         this.changes = series.changes().isEmpty() ? null : series.changesAfter(snapshot);
-        this.events = new EventConverter(state);
     }
 
     /** Loads the state machine of a member with all extensions. */
@@ -61,14 +57,10 @@ final class LogReplayer implements AutoCloseable {
     }
 
     /** Returns the changes up to a restore point. */
-    static Restorer.ChangeSource upTo(RestorePoint target, Consumer<String> warnings) {
+    static Restorer.ChangeSource upTo(RestorePoint target) {
         return (store, revision) -> {
             if (target.isSnapshot()) return revision;
-            if (!target.series().hasLog()) {
-                warnings.accept("this backup is of etcd, and has only the changes of keys."
-                        + " Users and roles are those of "
-                        + PointInTime.text(target.snapshot().time()));
-            }
+
             try (var replayer = new LogReplayer(target.series(), target.snapshot(), store)) {
                 replayer.replayTo(target);
                 replayer.state.store().space().defragment(true, nanos -> {});
@@ -138,7 +130,7 @@ final class LogReplayer implements AutoCloseable {
             boolean isLater = !target.includes(changes.millis());
             if (isLater && changes.isUpToDate() && state.appliedRevision() >= target.revision()) return false;
             if (readRecord(millis -> true)) continue;
-            if (isLater && changes.lastLogPage() != null && page.getAppliedRevision() == 0)
+            if (isLater && page.getAppliedRevision() == 0)
                 throw CommandException.error("the backup was interrupted, and has not caught up with that time");
             return false;
         }
@@ -161,8 +153,7 @@ final class LogReplayer implements AutoCloseable {
     /** Returns false if the next record was saved at a time that is not accepted, or if there is none. */
     private boolean readRecord(LongPredicate accepted) throws IOException {
         if (changes == null || !changes.next() || !accepted.test(changes.millis())) return false;
-        var saved = changes.lastLogPage();
-        page = saved != null ? saved : events.toPage(changes.message(), changes.millis());
+        if (changes.message() instanceof ReadLogResponse saved) page = saved;
         SeriesReader.requireNoGap(state.appliedIndex(), page);
         return true;
     }

@@ -38,13 +38,6 @@ public record BackupSeries(
         return !changes.isEmpty() && changes.getFirst().firstRevision() <= snapshot.revision() + 1;
     }
 
-    /** Whether the change files have the server's log. Those that actd 0.2.0 has written for etcd have watch events instead. */
-    public boolean hasLog() throws IOException {
-        try (var reader = new SeriesReader(backup, changes, Long.MAX_VALUE)) {
-            return reader.next() && reader.lastLogPage() != null;
-        }
-    }
-
     /** Opens a reader for the changes after a snapshot; it may also return earlier ones. The reader fails at a gap. */
     public SeriesReader changesAfter(SavedSnapshot snapshot) {
         return new SeriesReader(backup, filesAfter(snapshot), snapshot.revision());

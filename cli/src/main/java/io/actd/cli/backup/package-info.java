@@ -21,9 +21,7 @@
  *
  * <p>The messages are responses of the server. Type 4 is a {@code ReadLogResponse}, a page of the log. Each file begins with an
  * empty page that says where its entries begin. Type 2 is the {@code HashKVResponse} for the revision of a snapshot.
- *
- * <p>actd 0.2.0 also wrote the responses of a watch of all keys (type 1), and for etcd a {@code LeaseTimeToLiveResponse} for each
- * lease (type 3). They are applied only if the series has no log.
+ * The types 1 and 3 are reserved.
  */
 @NullMarked
 package io.actd.cli.backup;

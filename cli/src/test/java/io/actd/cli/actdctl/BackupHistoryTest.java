@@ -2,18 +2,14 @@ package io.actd.cli.actdctl;
 
 import static io.actd.cli.actdctl.TimeTravelCommandsTest.betweenWrites;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.cli.backup.BackupDirectory;
 import io.actd.cli.backup.ChangeRecord;
-import io.actd.cli.common.CommandException;
 import io.actd.extensions.backup.AppliedLog;
 import io.actd.node.Actd;
 import io.actd.protocol.api.InternalRaftRequest;
-import io.actd.protocol.extension.ChangesRequest;
-import io.actd.protocol.extension.ChangesResponse;
 import io.actd.protocol.extension.ReadLogResponse;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -293,13 +289,5 @@ class BackupHistoryTest {
         assertFails("changes --backup " + Files.createFile(directory.resolve("snapshot.db")), "is a file");
         for (var line : List.of("changes", "diff --from 1h", "diff --from 2"))
             assertFails(line + " --backup " + directory, "there is no backup in");
-    }
-
-    @Test
-    void memberThatIgnoresTheFilter_isAnError() {
-        var request = ChangesRequest.newBuilder().setDeletesOnly(true);
-        assertThrows(
-                CommandException.class,
-                () -> History.readPages(page -> ChangesResponse.getDefaultInstance(), request, change -> {}));
     }
 }

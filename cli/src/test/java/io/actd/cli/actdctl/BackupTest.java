@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import io.actd.cli.actdutl.Actdutl;
 import io.actd.cli.backup.BackupDirectory;
 import io.actd.cli.backup.ForgedChanges;
@@ -14,11 +13,6 @@ import io.actd.cli.common.PointInTime;
 import io.actd.node.Actd;
 import io.actd.node.rpc.RpcClient;
 import io.actd.node.rpc.TlsOptions;
-import io.actd.protocol.api.WatchCreateRequest;
-import io.actd.protocol.api.WatchGrpc;
-import io.actd.protocol.api.WatchRequest;
-import io.actd.protocol.api.WatchResponse;
-import io.actd.protocol.mvcc.Event;
 import io.actd.testkit.Etcd;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -452,56 +446,6 @@ class BackupTest {
         assertTrue(output.startsWith("1 ") && output.contains("log entries"), output);
         output = actdutl("backup", "restore", backup(), "--data-dir", directory.resolve("new"));
         assertTrue(output.startsWith("1 ") && output.contains("log entries"), output);
-    }
-
-    /** This is how actd 0.2.0 has saved the changes of etcd. */
-    @Test
-    void backupOfEvents_isRestoredWithAWarningAndIsNotContinued() throws Exception {
-        long before = put("k", "1");
-        save(Duration.ZERO);
-        awaitSaved(before);
-        stopBackup();
-        put("leased", "2", "--ttl", "600s");
-        tool.runWith("\nput a 1\nput b 2\ndel k\n\n\n", "txn");
-        long last = put("a", "3");
-        var events = new ArrayList<Event>();
-        try (var client = new RpcClient(settings());
-                var watch = client.stream(WatchGrpc.getWatchMethod())) {
-            var all = WatchCreateRequest.newBuilder()
-                    .setKey(ByteString.copyFrom(new byte[1]))
-                    .setRangeEnd(ByteString.copyFrom(new byte[1]))
-                    .setFragment(true)
-                    .setStartRevision(before + 1);
-            watch.send(WatchRequest.newBuilder().setCreateRequest(all).build(), false);
-            while (events.size() < 5) events.addAll(watch.next(Long.MAX_VALUE).getEventsList());
-            var header = WatchResponse.newBuilder().setHeader(BackupRecorder.currentHeader(client));
-            var created = header.clone().setCreated(true).build();
-            // The first watch breaks within the transaction.
-            ForgedChanges.replaceAll(
-                    backup(),
-                    created,
-                    header.clone()
-                            .addAllEvents(events.subList(0, 2))
-                            .setFragment(true)
-                            .build(),
-                    created,
-                    header.clone()
-                            .addAllEvents(events.subList(0, 3))
-                            .setFragment(true)
-                            .build(),
-                    header.clone().addAllEvents(events.subList(3, 5)).build());
-        }
-        assertTrue(actdutl("backup", "verify", backup()).startsWith("0 "));
-        assertEquals(
-                keyValues(tool, last), fromBackup("", "--prefix", "-w", "json").replaceFirst(".*?\"kvs\"", ""));
-        var output = actdutl("backup", "restore", backup(), "--data-dir", directory.resolve("new"));
-        assertTrue(output.startsWith("0 Warning: ") && output.contains("revision " + last), output);
-
-        log.clear();
-        save(Duration.ZERO);
-        await(() -> log.stream().anyMatch(line -> line.startsWith("saved a snapshot")));
-        stopBackup();
-        assertTrue(new BackupDirectory(backup()).series().getLast().hasLog());
     }
 
     @Test

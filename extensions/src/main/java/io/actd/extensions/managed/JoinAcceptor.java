@@ -68,7 +68,6 @@ final class JoinAcceptor implements MembershipMode.JoinHandler {
 
     @Override
     public synchronized @Nullable JoinRejection onRequest(JoinRequest request, MemberApi member) {
-        // A member of release 0.2.0 that has moved sends no disk. It records its URLs once it is upgraded.
         return member.status().isLeader() && !proposing && request.getDisk() != 0 ? handle(request, member) : null;
     }
 

@@ -117,7 +117,7 @@ public record Changes(ChangesRequest request) implements Query {
     }
 
     /** Returns whether a request omits some changes of its range. */
-    public static boolean hasFilter(ChangesRequestOrBuilder request) {
+    private static boolean hasFilter(ChangesRequestOrBuilder request) {
         return request.getDeletesOnly() || request.getExcludePrefixesCount() > 0;
     }
 

@@ -113,8 +113,8 @@ final class LevelDbLogs {
         if (range.remaining() != RANGE_BYTES) return logs;
         long oldest = range.getLong();
         long newest = range.getLong();
-        // actd 0.2.0 does not write the file. If it has run since, the range is too old. If it has written the copy,
-        // the range is too new, and describes the foreign logs.
+        // The range is too old if no write to these logs was synced. It is too new, and describes the foreign logs,
+        // if the copy has not overwritten it.
         if (newest < logs.getFirst()) return logs;
         long last = oldest > logs.getFirst() ? logs.getFirst() : newest;
         for (long number : logs) {

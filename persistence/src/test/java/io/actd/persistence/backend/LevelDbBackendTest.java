@@ -129,9 +129,9 @@ final class LevelDbBackendTest {
         }
     }
 
-    /** actd 0.2.0 does not write {@code LIVE-LOGS}. After its crash, both logs may hold synced writes. */
+    /** Without {@code LIVE-LOGS}, both logs may hold synced writes. */
     @Test
-    void twoConsecutiveLogsOfPreviousRelease_areBothReplayed() throws IOException {
+    void twoConsecutiveLogsWithoutARange_areBothReplayed() throws IOException {
         try (var backend = open()) {
             put(backend, Bucket.KEY, "a", "1");
             fillMemtable(backend);

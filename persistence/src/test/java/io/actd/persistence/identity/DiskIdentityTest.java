@@ -60,7 +60,7 @@ class DiskIdentityTest {
         assertEquals(INCARNATION, copy.incarnation());
 
         createLog();
-        assertEquals(new DiskIdentity(copy.disk(), true, INCARNATION), identity(), "release 0.2.0 cannot read a name");
+        assertEquals(new DiskIdentity(copy.disk(), true, INCARNATION), identity(), "a disk with a WAL has no name");
     }
 
     @Test

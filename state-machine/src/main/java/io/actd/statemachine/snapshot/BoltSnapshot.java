@@ -11,6 +11,7 @@ import io.actd.persistence.bbolt.BoltWriter;
 import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.persistence.mvcc.space.StoreSpace;
 import io.actd.protocol.Feature;
+import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.ServerVersion;
 import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.OpenReaders;
@@ -183,7 +184,7 @@ public final class BoltSnapshot implements OpenReaders.Reader {
                         + version.release() + " or later");
             if (version.isObsolete())
                 throw new IOException("the snapshot is older than this release supports: restore it with actd "
-                        + Feature.EXTENSIONS.since() + ", and take another one");
+                        + ServerVersion.OLDEST_ACTD + ", and take another one");
         } catch (IllegalArgumentException e) {
             throw new IOException("the cluster version of the snapshot is corrupt", e);
         }

@@ -93,7 +93,7 @@ class ResumedTransferTest {
         }
     }
 
-    /** A sender of release 0.2.0 sends no digests. */
+    /** A sender sends values instead of digests until it learns what the receiver has kept. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void senderHasCompacted_deletedRecordsDoNotSurvive(boolean sendsDigests) {

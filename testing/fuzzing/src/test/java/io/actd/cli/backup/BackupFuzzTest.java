@@ -9,8 +9,6 @@ import io.actd.extensions.backup.AppliedLog;
 import io.actd.fuzzing.FuzzTarget;
 import io.actd.fuzzing.MessageGenerator;
 import io.actd.protocol.api.HashKVResponse;
-import io.actd.protocol.api.LeaseTimeToLiveResponse;
-import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.extension.ReadLogResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,17 +25,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An input is a change file. It is read as finished and as unfinished, with the checksums of the original and with its own. */
 class BackupFuzzTest extends FuzzTarget {
     private static final long FIRST_REVISION = 3;
     private static final List<ChangeRecord> RECORDS = Stream.<Message>of(
                     ReadLogResponse.getDefaultInstance(),
-                    WatchResponse.getDefaultInstance(),
                     HashKVResponse.getDefaultInstance(),
-                    LeaseTimeToLiveResponse.getDefaultInstance(),
-                    ReadLogResponse.getDefaultInstance(),
-                    WatchResponse.getDefaultInstance())
+                    ReadLogResponse.getDefaultInstance())
             .map(type -> new ChangeRecord(1000, MessageGenerator.generate(type)))
             .toList();
 
@@ -121,5 +117,12 @@ class BackupFuzzTest extends FuzzTarget {
                 .build();
 
         assertThrows(IOException.class, () -> ChangeRecord.parse(ChangeRecord.type(page), page.toByteArray()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(bytes = {1, 3})
+    void recordOfAnUnsupportedRelease_isRejected(byte type) {
+        var failure = assertThrows(IOException.class, () -> ChangeRecord.parse(type, new byte[0]));
+        assertEquals("the backup is older than actd 0.3.0, and is not supported", failure.getMessage());
     }
 }
