@@ -78,7 +78,7 @@ public final class ApiServer {
      * and its stage never fails.
      */
     public Function<HttpRequest, CompletionStage<HttpResponse>> handler(TrafficType traffic) {
-        return new RequestRouter(grpcHandler, httpEndpoints, materializer, traffic);
+        return new RequestRouter(grpcHandler, httpEndpoints, statusGate, materializer, traffic);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.actd.grpc;
 import io.actd.grpc.http.HttpEndpoints;
 import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.rpc.GrpcResponses;
+import io.actd.grpc.transport.StatusGate;
 import io.actd.requests.GrpcStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,7 +23,11 @@ import org.slf4j.LoggerFactory;
  * <p>Always produces a response, because the transport does not expect its handler to fail.
  */
 record RequestRouter(
-        GrpcHandler grpcHandler, HttpEndpoints httpEndpoints, Materializer materializer, TrafficType traffic)
+        GrpcHandler grpcHandler,
+        HttpEndpoints httpEndpoints,
+        StatusGate gate,
+        Materializer materializer,
+        TrafficType traffic)
         implements Function<HttpRequest, CompletionStage<HttpResponse>> {
     private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
 
@@ -65,14 +70,19 @@ record RequestRouter(
         return httpEndpoints.handle(request).exceptionally(RequestRouter::internalServerError);
     }
 
-    /**
-     * {@code application/grpc} or {@code application/grpc+proto}, over HTTP/2 only: gRPC needs trailers for its status.
-     */
-    private static boolean isGrpc(HttpRequest request) {
+    private boolean isGrpc(HttpRequest request) {
         var type = request.entity().getContentType().mediaType();
         return type.mainType().equals("application")
                 && (type.subType().equals("grpc") || type.subType().equals("grpc+proto"))
-                && isHttp2(request);
+                && (isHttp2(request) || isStatusOverHttp1(request));
+    }
+
+    /** gRPC needs trailers for its status. A web page cannot ask for them, so it cannot evade the checks of the HTTP endpoints. */
+    private boolean isStatusOverHttp1(HttpRequest request) {
+        return gate.servesGrpcOverHttp1(request.getUri().path())
+                && request.getHeader("te")
+                        .filter(header -> header.value().equals("trailers"))
+                        .isPresent();
     }
 
     private static boolean isHttp2(HttpRequest request) {

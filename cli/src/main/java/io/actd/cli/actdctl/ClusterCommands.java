@@ -55,10 +55,9 @@ final class ClusterCommands extends CommandGroup {
             requireArgs(0, 0, "cluster status takes no arguments");
             requireFormat("simple", "table", "json");
             if (changes < 0) throw badArguments("--changes must not be negative");
-            ClusterReport report;
-            try (var client = RpcClient.forStatus(flags().settings())) {
-                report = new ClusterReport(status(client), changes);
-            }
+            var status = new StatusClient(flags().settings())
+                    .call(ExtensionGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance());
+            var report = new ClusterReport(status, changes);
             if (format().equals("json")) println(report.json());
             else print(report.text(format().equals("table") ? Table::toString : Table::toPlainString));
             if (!report.isAvailable()) exitStatus = CommandException.ERROR;

@@ -70,9 +70,7 @@ final class DoctorCommand extends ClientCommand {
     }
 
     private static DiagnoseResponse diagnose(RpcClient.Settings settings) {
-        try (var client = RpcClient.forStatus(settings)) {
-            return client.call(ExtensionGrpc.getDiagnoseMethod(), DiagnoseRequest.getDefaultInstance());
-        }
+        return new StatusClient(settings).call(ExtensionGrpc.getDiagnoseMethod(), DiagnoseRequest.getDefaultInstance());
     }
 
     /** A server without the method is etcd. That is an error of the operator, and not a finding about the cluster. */
@@ -86,14 +84,11 @@ final class DoctorCommand extends ClientCommand {
                 .anyMatch(Set.of("no-quorum", "no-leader")::contains);
     }
 
-    
     private static Optional<Finding> compareClusters(Map<URI, Future<DiagnoseResponse>> calls) {
         var responses = Maps.transformValues(
                 Maps.filterValues(calls, call -> call.state() == Future.State.SUCCESS), Future::resultNow);
         var ids = responses.values().stream().map(each -> each.getHeader().getClusterId());
-        var incarnations = responses.values().stream()
-                .map(DiagnoseResponse::getIncarnation)
-                ;
+        var incarnations = responses.values().stream().map(DiagnoseResponse::getIncarnation);
         if (ids.distinct().count() <= 1 && incarnations.distinct().count() <= 1) return Optional.empty();
         var evidence = new StringJoiner(" ");
         responses.forEach((endpoint, each) -> evidence.add("%s has cluster ID %x, incarnation %x and revision %d."
@@ -114,8 +109,6 @@ final class DoctorCommand extends ClientCommand {
                 .setAdvice("Check that its process runs, and that --endpoints, --user and the TLS flags are right.")
                 .build();
     }
-
-
 
     private void printJson(List<Finding> findings, List<ClusterEvent> recent, boolean complete) {
         println(new GoJson()

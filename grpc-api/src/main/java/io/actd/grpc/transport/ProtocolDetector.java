@@ -47,13 +47,11 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     private void detectHttp(ChannelHandlerContext context, ByteBuf in) {
         boolean http2 = HTTP2.equals(in.toString(in.readerIndex(), HTTP2.length(), StandardCharsets.US_ASCII));
-        switch (http2 ? connection.port.endpoint.gate().checkPreface(in) : StatusGate.Decision.SERVE) {
-            case READ_MORE -> {}
-            case SERVE -> startHttp(context, http2);
-            case CLOSE -> {
-                in.skipBytes(in.readableBytes());
-                connection.abort();
-            }
+        if (http2 && connection.port.endpoint.gate().isStatusOnly()) {
+            in.skipBytes(in.readableBytes());
+            connection.abort();
+        } else {
+            startHttp(context, http2);
         }
     }
 

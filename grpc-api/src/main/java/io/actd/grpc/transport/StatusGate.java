@@ -1,12 +1,8 @@
 package io.actd.grpc.transport;
 
 import io.actd.grpc.config.HttpHandler;
-import io.actd.protocol.StatusPreface;
 import io.actd.requests.RpcMethod;
 import io.actd.statemachine.operation.Operation.ServedBy;
-import io.netty.buffer.ByteBuf;
-import io.netty.handler.codec.http2.Http2CodecUtil;
-import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import java.util.HashSet;
@@ -22,25 +18,13 @@ import java.util.Set;
  * <ul>
  *   <li>A request is served only if its operation is {@link ServedBy#ALL_WITHOUT_QUORUM}, or if an {@link HttpHandler} asks for it.
  *   <li>A gRPC client considers a server usable as soon as it has the server's SETTINGS frame, before its first request. So an HTTP/2
- *       connection is closed before that frame, unless the client has sent the {@link StatusPreface}, as {@code actdctl} does.
- *   <li>A browser cannot send that preface, so TLS prefers HTTP/1.1 meanwhile.
+ *       connection is closed before that frame.
+ *   <li>The console and {@code actdctl} use HTTP/1.1, which TLS prefers meanwhile.
  * </ul>
  */
 public final class StatusGate {
     private static final ApplicationProtocolConfig HTTP_1_FIRST =
             ListenEndpoint.alpn(ApplicationProtocolNames.HTTP_1_1, ApplicationProtocolNames.HTTP_2);
-
-    private static final int FRAME_OFFSET =
-            Http2CodecUtil.connectionPrefaceBuf().readableBytes();
-    private static final int SETTINGS_OFFSET = FRAME_OFFSET + Http2CodecUtil.FRAME_HEADER_LENGTH;
-    private static final int MAX_SETTINGS_BYTES = 16 * Http2CodecUtil.SETTING_ENTRY_LENGTH;
-
-    /** What becomes of a new HTTP/2 connection. */
-    enum Decision {
-        READ_MORE,
-        SERVE,
-        CLOSE
-    }
 
     private final Set<String> statusPaths = new HashSet<>();
     private final List<HttpHandler> handlers;
@@ -82,20 +66,8 @@ public final class StatusGate {
         return handlers.stream().anyMatch(handler -> handler.servesWithoutQuorum(request.path(), accept));
     }
 
-    /** Decides by the first bytes of an HTTP/2 connection, and consumes none of them. */
-    Decision checkPreface(ByteBuf received) {
-        if (!statusOnly) return Decision.SERVE;
-        var bytes = received.slice();
-        if (bytes.readableBytes() < SETTINGS_OFFSET) return Decision.READ_MORE;
-        int length = bytes.skipBytes(FRAME_OFFSET).readUnsignedMedium();
-        if (bytes.readByte() != Http2FrameTypes.SETTINGS || length > MAX_SETTINGS_BYTES) return Decision.CLOSE;
-        if (bytes.readerIndex(SETTINGS_OFFSET).readableBytes() < length) return Decision.READ_MORE;
-        for (int i = 0; i < length / Http2CodecUtil.SETTING_ENTRY_LENGTH; i++) {
-            char setting = bytes.readChar();
-            int value = bytes.readInt();
-            if (setting == Http2CodecUtil.SETTINGS_MAX_HEADER_LIST_SIZE && value == StatusPreface.MAX_HEADER_LIST_BYTES)
-                return Decision.SERVE;
-        }
-        return Decision.CLOSE;
+    /** Returns whether the gRPC method with this path is served over HTTP/1.1 now. */
+    public boolean servesGrpcOverHttp1(String path) {
+        return statusOnly && statusPaths.contains(path);
     }
 }

@@ -1,6 +1,5 @@
 package io.actd.node.rpc;
 
-import io.actd.protocol.StatusPreface;
 import io.actd.protocol.TlsErrors;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.StatusRequest;
@@ -16,6 +15,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
@@ -24,11 +24,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Opens gRPC channels to {@code http://host:port}, {@code https://host:port} and {@code unix[s]://path}. */
-final class Channels {
+public final class Channels {
     /** Bounds the unread responses of a call. */
     private static final int WINDOW_BYTES = 8 << 20;
 
-    private static final EventLoopGroup EVENT_LOOP = new MultiThreadIoEventLoopGroup(
+    /** The thread of all connections. */
+    public static final EventLoopGroup EVENT_LOOP = new MultiThreadIoEventLoopGroup(
             1, Thread.ofPlatform().daemon().name("grpc").factory(), NioIoHandler.newFactory());
 
     private Channels() {}
@@ -36,10 +37,9 @@ final class Channels {
     /**
      * Returns a channel that is connected.
      *
-     * @param statusOnly whether to send the {@link StatusPreface}
      * @throws IOException if the first attempt to connect fails or times out; an {@link EOFException} if the server has closed it
      */
-    static ManagedChannel connect(URI endpoint, TlsOptions tls, boolean statusOnly, long timeoutNanos)
+    static ManagedChannel connect(URI endpoint, TlsOptions tls, long timeoutNanos)
             throws IOException, InterruptedException {
         var builder = builder(endpoint)
                 .eventLoopGroup(EVENT_LOOP)
@@ -48,9 +48,7 @@ final class Channels {
                 .userAgent("actdctl")
                 .flowControlWindow(WINDOW_BYTES)
                 .maxInboundMessageSize(Integer.MAX_VALUE);
-        if (statusOnly) builder.maxInboundMetadataSize(StatusPreface.MAX_HEADER_LIST_BYTES);
-        if ("https".equals(endpoint.getScheme()) || "unixs".equals(endpoint.getScheme()))
-            builder.sslContext(tls.context());
+        if (usesTls(endpoint)) builder.sslContext(tls.context());
         else builder.usePlaintext();
         var channel = builder.build();
         try {
@@ -63,15 +61,26 @@ final class Channels {
     }
 
     private static NettyChannelBuilder builder(URI endpoint) throws UnknownHostException {
-        if ("unix".equals(endpoint.getScheme()) || "unixs".equals(endpoint.getScheme())) {
-            var path = endpoint.getSchemeSpecificPart().replaceFirst("^//", "");
-            return NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(path))
-                    .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
-                    .overrideAuthority("localhost");
-        }
+        var address = address(endpoint);
+        var builder = NettyChannelBuilder.forAddress(address);
+        return address instanceof UnixDomainSocketAddress
+                ? builder.channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
+                        .overrideAuthority("localhost")
+                : builder.channelType(NioSocketChannel.class);
+    }
+
+    /** Returns whether the scheme of an endpoint asks for TLS. */
+    public static boolean usesTls(URI endpoint) {
+        return "https".equals(endpoint.getScheme()) || "unixs".equals(endpoint.getScheme());
+    }
+
+    /** Resolves an endpoint to a socket file, or to an IP address and a port. */
+    public static SocketAddress address(URI endpoint) throws UnknownHostException {
+        if ("unix".equals(endpoint.getScheme()) || "unixs".equals(endpoint.getScheme()))
+            return UnixDomainSocketAddress.of(endpoint.getSchemeSpecificPart().replaceFirst("^//", ""));
         var address = new InetSocketAddress(endpoint.getHost(), endpoint.getPort());
         if (address.isUnresolved()) throw new UnknownHostException("unknown host");
-        return NettyChannelBuilder.forAddress(address).channelType(NioSocketChannel.class);
+        return address;
     }
 
     private static void awaitReady(ManagedChannel channel, long timeoutNanos) throws IOException, InterruptedException {

@@ -3,8 +3,6 @@ package io.actd.node.rpc;
 import com.google.common.base.Throwables;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
-import io.actd.protocol.extension.ExtensionGrpc;
-import io.actd.protocol.extension.StatusAuthenticateRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -17,6 +15,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -61,27 +62,13 @@ public final class RpcClient implements AutoCloseable {
     }
 
     private final Settings settings;
-    private final boolean statusOnly;
     private final Metadata commonHeaders = new Metadata();
     private @Nullable ManagedChannel channel;
     private @Nullable String token;
 
     /** Creates a client that connects and authenticates on its first call. */
     public RpcClient(Settings settings) {
-        this(settings, false);
-    }
-
-    /**
-     * Creates a client for ClusterStatus and Diagnose that needs no quorum, not even to log in. If no endpoint serves clients, it
-     * also accepts a member that has had no leader since its start.
-     */
-    public static RpcClient forStatus(Settings settings) {
-        return new RpcClient(settings, true);
-    }
-
-    private RpcClient(Settings settings, boolean statusOnly) {
         this.settings = settings;
-        this.statusOnly = statusOnly;
         this.token = settings.token.isEmpty() ? null : settings.token;
     }
 
@@ -178,38 +165,26 @@ public final class RpcClient implements AutoCloseable {
     }
 
     private ManagedChannel channel() {
-        var known = channel;
-        if (known != null) return known;
-        try {
-            known = connect();
-        } catch (InterruptedException e) {
-            throw new RpcException(RpcException.CANCELLED, "interrupted");
+        if (channel == null) {
+            connect(endpoint -> Optional.empty());
+            if (token == null && !settings.user.isEmpty()) login();
         }
-        channel = known;
-        if (token == null && !settings.user.isEmpty()) login(statusOnly);
-        return known;
+        return Objects.requireNonNull(channel);
     }
 
     /** Authenticates. Like etcdctl, tolerates a server that has authentication disabled (spec CT-3). */
-    private void login(boolean forStatus) {
+    private void login() {
         var request = AuthenticateRequest.newBuilder().setName(settings.user).setPassword(settings.password);
-        var local =
-                StatusAuthenticateRequest.newBuilder().setName(settings.user).setPassword(settings.password);
         try {
-            var response = forStatus
-                    ? call(ExtensionGrpc.getStatusAuthenticateMethod(), local.build())
-                    : call(AuthGrpc.getAuthenticateMethod(), request.build());
-            token = response.getToken();
+            token = call(AuthGrpc.getAuthenticateMethod(), request.build()).getToken();
         } catch (RpcException e) {
-            if (forStatus && e.code() == RpcException.UNIMPLEMENTED) login(false);
-            else if (!e.text().equals("etcdserver: authentication is not enabled"))
-                throw new AuthenticationException(e);
+            if (!e.text().equals("etcdserver: authentication is not enabled")) throw new AuthenticationException(e);
         }
     }
 
     /** Thrown if authentication fails, e.g. because of a wrong password. */
     public static final class AuthenticationException extends RuntimeException {
-        AuthenticationException(RpcException cause) {
+        public AuthenticationException(RpcException cause) {
             super(cause.text(), cause, false, false);
         }
 
@@ -222,32 +197,44 @@ public final class RpcClient implements AutoCloseable {
     /**
      * Connects to the first reachable endpoint. Retries all of them until the dial timeout, unless each has failed with
      * a TLS error. Each attempt gets the full timeout, so that an unresponsive endpoint does not use up the time of the
-     * next.
+     * next. It does not log in, and must not be called once the client is connected.
+     *
+     * @param fallback is tried, whenever all endpoints have failed, with those that have closed the connection at once
+     * @return the first result of the fallback; empty if the client is connected
      */
-    private ManagedChannel connect() throws InterruptedException {
+    public <T> Optional<T> connect(Function<URI, Optional<T>> fallback) {
+        try {
+            return connectInterruptibly(fallback);
+        } catch (InterruptedException e) {
+            throw new RpcException(RpcException.CANCELLED, "interrupted");
+        }
+    }
+
+    private <T> Optional<T> connectInterruptibly(Function<URI, Optional<T>> fallback) throws InterruptedException {
         long deadline = System.nanoTime() + settings.dialTimeout.toNanos();
         while (true) {
             String reason = "";
             boolean retryable = false;
-            var attempts = new ArrayList<>(settings.endpoints);
-            for (int i = 0; i < attempts.size(); i++) {
-                var endpoint = attempts.get(i);
-                boolean repeated = i >= settings.endpoints.size();
+            var closed = new ArrayList<URI>();
+            for (var endpoint : settings.endpoints) {
                 try {
                     // As with etcdctl, the last endpoint also gets the call timeout.
                     var extra = endpoint.equals(settings.endpoints.getLast()) ? settings.callTimeout : Duration.ZERO;
-                    return Channels.connect(
+                    channel = Channels.connect(
                             endpoint,
                             settings.tls,
-                            repeated,
                             settings.dialTimeout.plus(extra).toNanos());
+                    return Optional.empty();
                 } catch (IOException e) {
-                    // A member that serves only the status closes other connections. It knows least, so it is last.
-                    if (statusOnly && !repeated && e instanceof EOFException) attempts.add(endpoint);
+                    if (e instanceof EOFException) closed.add(endpoint);
                     reason = "cannot reach " + endpoint + ": " + e.getMessage();
                     // Netty wraps an alert that arrives after the client's part of the handshake.
                     retryable |= Throwables.getCausalChain(e).stream().noneMatch(SSLException.class::isInstance);
                 }
+            }
+            for (var endpoint : closed) {
+                var result = fallback.apply(endpoint);
+                if (result.isPresent()) return result;
             }
             if (!retryable || System.nanoTime() + RETRY_DELAY_MILLIS * 1_000_000 - deadline > 0)
                 throw new RpcException(RpcException.UNAVAILABLE, reason);

@@ -37,7 +37,12 @@ public record TlsOptions(
      * @throws IOException if a file is missing or malformed
      */
     public SslContext context() throws IOException {
-        var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
+        return GrpcSslContexts.configure(builder(), SslProvider.JDK).build();
+    }
+
+    /** Like {@link #context}, but leaves the choice of the application protocol to the caller. */
+    public SslContextBuilder builder() throws IOException {
+        var builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
         try {
             if (skipVerify) builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
             else if (caFile != null) builder.trustManager(new CaTrustManager(Pem.certificates(caFile)));
@@ -52,6 +57,6 @@ public record TlsOptions(
         } catch (TlsException e) {
             throw new IOException("cannot load certificates: " + e.getMessage(), e);
         }
-        return builder.build();
+        return builder;
     }
 }
