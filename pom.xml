@@ -28,6 +28,7 @@
     <module>extensions</module>
     <module>node</module>
     <module>cli</module>
+    <module>clients/bom</module>
     <module>clients/java</module>
     <module>clients/junit5</module>
     <module>clients/pekko</module>

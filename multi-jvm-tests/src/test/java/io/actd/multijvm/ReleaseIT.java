@@ -180,6 +180,7 @@ class ReleaseIT {
                     .filter(name -> name.endsWith(ServerVersion.ACTD + ".jar"))
                     .toList();
             assertFalse(jars.isEmpty());
+            assertTrue(names.contains("io/actd/actd-bom/%1$s/actd-bom-%1$s.pom".formatted(ServerVersion.ACTD)));
             for (String jar : jars) {
                 for (String ending : List.of(".pom", "-sources.jar", "-javadoc.jar", ".jar.sha1", ".jar.md5")) {
                     assertTrue(names.contains(jar.replace(".jar", ending)), jar + " has no " + ending);
