@@ -1,8 +1,11 @@
 package io.actd.actors;
 
 import io.actd.actors.api.TransferReason;
+import io.actd.actors.member.LeaderPolicy;
+import io.actd.actors.member.MemberConfig;
 import io.actd.protocol.Outcome;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.pekko.actor.typed.Behavior;
@@ -14,7 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 /**
  * Transfers leadership away from a member that is about to stop (spec OP-62), and then stops itself.
  *
- * <p>It prefers the voter that has been connected longest, because one that has just restarted is still slow. Writes wait
+ * <p>It prefers the best successor of the {@link LeaderPolicy}. Writes wait
  * during a transfer, so it begins only once that voter has the entries that were committed at the start. After half an
  * election timeout, any voter that has them will do. If a transfer fails, the next voter is tried.
  *
@@ -38,28 +41,32 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
     private final TimerScheduler<Command> timers;
     private final MemberFacade member;
     private final long commitIndex;
+    private final Duration heartbeat;
 
     /** The other voters, except those to which a transfer has failed. */
     private final Set<Long> candidates;
 
-    private boolean preferLongestConnected = true;
+    private boolean preferBest = true;
 
-    private LeadershipHandover(ActorContext<Command> context, TimerScheduler<Command> timers, MemberFacade member) {
+    private LeadershipHandover(
+            ActorContext<Command> context, TimerScheduler<Command> timers, MemberFacade member, Duration heartbeat) {
         super(context);
         context.setLoggerName(LeadershipHandover.class); // otherwise the logger is named after the timer scheduler
         this.timers = timers;
         this.member = member;
+        this.heartbeat = heartbeat;
         this.commitIndex = member.status().commitIndex();
         this.candidates = new TreeSet<>(member.state().membership().voters());
         candidates.remove(member.memberId());
     }
 
-    static Behavior<Command> create(MemberFacade member, Duration electionTimeout) {
+    static Behavior<Command> create(MemberFacade member, MemberConfig config) {
+        var electionTimeout = config.electionTimeout();
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startSingleTimer(Timer.STOP_PREFERRING, electionTimeout.dividedBy(2));
             timers.startSingleTimer(Timer.GIVE_UP, electionTimeout.multipliedBy(2));
             context.getSelf().tell(Timer.POLL);
-            return new LeadershipHandover(context, timers, member);
+            return new LeadershipHandover(context, timers, member, config.heartbeat());
         }));
     }
 
@@ -82,7 +89,7 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
     }
 
     private Behavior<Command> stopPreferring() {
-        preferLongestConnected = false;
+        preferBest = false;
         return this;
     }
 
@@ -92,11 +99,11 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
     }
 
     private Behavior<Command> onProgress(Set<Long> caughtUp) {
-        var connections = member.connections();
-        if (connections.longestConnected(candidates).isEmpty()) return giveUp("no other voter is connected");
-        var eligible = new TreeSet<>(candidates);
-        if (!preferLongestConnected) eligible.retainAll(caughtUp);
-        long transferee = connections.longestConnected(eligible).orElse(0);
+        var eligible = new ArrayList<>(LeaderPolicy.of(member, heartbeat).successors());
+        eligible.retainAll(candidates);
+        if (eligible.isEmpty()) return giveUp("no other voter is connected");
+        if (!preferBest) eligible.retainAll(caughtUp);
+        long transferee = eligible.isEmpty() ? 0 : eligible.getFirst();
         var self = getContext().getSelf();
         if (caughtUp.contains(transferee))
             member.transferLeadership(

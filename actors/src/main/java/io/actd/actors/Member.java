@@ -91,6 +91,8 @@ public final class Member {
 
     record AwaitsHandover(boolean waits) implements Command {}
 
+    record Degraded(ServiceStatus.@Nullable Degradation degradation) implements Command {}
+
     record Watch(ActorRef<?> actor) implements Command {}
 
     record Unwatch(ActorRef<?> actor) implements Command {}
@@ -244,6 +246,7 @@ public final class Member {
                 return exit(new StartRejectedException(stop));
             }
             case FromStartDriver(StartDriver.NotReady(var reason)) -> publish(now -> now.withNotReadyReason(reason));
+            case Degraded(var degradation) -> publish(now -> now.withDegradation(degradation));
             case AwaitsHandover(boolean waits) -> publish(now -> now.withAwaitsHandover(waits));
             case ToStartDriver(var message) when startDriver != null -> startDriver.tell(message);
             case PrepareStop(var replyTo) -> replyTo.tell(Done.getInstance());

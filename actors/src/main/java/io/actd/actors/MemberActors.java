@@ -2,6 +2,7 @@ package io.actd.actors;
 
 import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberEvent;
+import io.actd.actors.api.OperationTimer;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ServiceStatus.StoreFault;
 import io.actd.actors.applier.Applier;
@@ -14,6 +15,7 @@ import io.actd.actors.cluster.StatusExchange;
 import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.corruption.StoreRepairer;
 import io.actd.actors.forwarding.LeaderForwarder;
+import io.actd.actors.health.HealthMonitor;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.lease.LessorSettings;
 import io.actd.actors.maintenance.AutoCompactor;
@@ -74,6 +76,8 @@ final class MemberActors {
     private final MemberFiles files;
 
     private final PeerIdentity identity;
+    private final OperationTimer walTimer;
+    private final OperationTimer flushTimer;
     private final PeerTransport peers;
     private final PeerListUpdater peerList;
     private final ActorRef<WatchHub.Command> watchHub;
@@ -103,12 +107,14 @@ final class MemberActors {
         this.files = files;
         this.facade = facade;
         this.shutdown =
-                new MemberShutdown(facade, guardian, dependencies.extensions().controller(), config.electionTimeout());
+                new MemberShutdown(facade, guardian, dependencies.extensions().controller(), config);
 
         this.identity =
                 new PeerIdentity(files.disk().incarnation().id(), config.self().getID());
         var environment = dependencies.environment();
         var metrics = dependencies.metrics();
+        this.walTimer = new OperationTimer(environment.clock());
+        this.flushTimer = new OperationTimer(environment.clock());
 
         facade.listener().onEvent(new MemberEvent.Opened(facade, config.self().getName()));
         var routes = new PeerMessageRouter(facade);
@@ -162,6 +168,7 @@ final class MemberActors {
                 receiver,
                 corruptionChecker,
                 repairer,
+                spawnHealthMonitor(raftNode),
                 queries,
                 peerList::introduce,
                 startMembershipController()));
@@ -174,6 +181,19 @@ final class MemberActors {
                 StoreFlusher.dispatcher());
         this.publisher = spawnRestarting(AttributePublisher.create(facade, config, this::onPublished), "publisher");
         for (var child : context.getChildren()) context.watch(child); // the network's actors, too
+    }
+
+    private ActorRef<HealthMonitor.Command> spawnHealthMonitor(ActorRef<RaftNode.Command> raftNode) {
+        var monitor = HealthMonitor.create(new HealthMonitor.Dependencies(
+                facade,
+                config,
+                peers,
+                dependencies.environment(),
+                walTimer,
+                flushTimer,
+                voters -> raftNode.tell(new RaftNode.SuccessorsRanked(voters)),
+                degradation -> guardian.tell(new Member.Degraded(degradation))));
+        return spawnRestarting(monitor, "health-monitor", DispatcherSelector.fromConfig("actd.health-dispatcher"));
     }
 
     /** Returns the receiver of Pekko Cluster's view. */
@@ -243,6 +263,7 @@ final class MemberActors {
                 lessor,
                 flusher,
                 config.flushInterval(),
+                flushTimer,
                 dependencies.environment(),
                 dependencies.metrics(),
                 facade.listener(),
@@ -257,6 +278,7 @@ final class MemberActors {
                 snapshots,
                 receiver,
                 walReader,
+                walTimer,
                 this::onStatus,
                 peerList);
     }

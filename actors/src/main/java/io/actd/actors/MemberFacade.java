@@ -21,6 +21,7 @@ import io.actd.actors.cluster.ReconfigurationChecks;
 import io.actd.actors.cluster.StatusExchange;
 import io.actd.actors.forwarding.LeaderForwarder;
 import io.actd.actors.lease.Lessor;
+import io.actd.actors.member.LeaderPolicy;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
@@ -104,7 +105,7 @@ final class MemberFacade implements MemberApi {
     private final MemberMetrics metrics;
     private final MemberListener listener;
     private final @Nullable ReconfigurationChecks checks;
-    private final int maxLearners;
+    private final MemberConfig config;
     private final ActorRef<Member.Command> member;
     private final Scheduler scheduler;
     private final AtomicReference<ServiceStatus> serviceStatus;
@@ -137,7 +138,7 @@ final class MemberFacade implements MemberApi {
         this.metrics = dependencies.metrics();
         this.listener = dependencies.listener();
         this.checks = config.reconfiguration().strict() ? new ReconfigurationChecks(memberId, connections) : null;
-        this.maxLearners = config.reconfiguration().maxLearners();
+        this.config = config;
         this.requestIds = new RequestIdGenerator(memberId, environment.clock().epochMillis());
         this.pending = new PendingResponses(MAX_PENDING_RESPONSES, memory);
         this.blockingExecutor =
@@ -307,7 +308,9 @@ final class MemberFacade implements MemberApi {
     }
 
     private MemberChange withLearnerLimit(MemberChange change) {
-        return change instanceof MemberChange.Add add ? new MemberChange.Add(add.member(), maxLearners) : change;
+        return change instanceof MemberChange.Add add
+                ? new MemberChange.Add(add.member(), config.reconfiguration().maxLearners())
+                : change;
     }
 
     @Override
@@ -397,6 +400,12 @@ final class MemberFacade implements MemberApi {
     @Override
     public PeerConnections connections() {
         return connections;
+    }
+
+    @Override
+    public boolean isSlow(long voter) {
+        return config.avoidsSlowMembers()
+                && LeaderPolicy.of(this, config.heartbeat()).isSlow(voter);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.actd.actors;
 
+import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MembershipController;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -12,10 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /** The steps of a graceful stop. Each runs as a child of the {@link Member}, and stops itself when it is done. */
 record MemberShutdown(
-        MemberFacade member,
-        ActorRef<Member.Command> parent,
-        MembershipController controller,
-        Duration electionTimeout) {
+        MemberFacade member, ActorRef<Member.Command> parent, MembershipController controller, MemberConfig config) {
     private static final Logger log = LoggerFactory.getLogger(MemberShutdown.class);
     private static final Duration WAL_CHECK_INTERVAL = Duration.ofMillis(10);
     private static final int MAX_WAL_CHECKS = 1000;
@@ -23,8 +21,8 @@ record MemberShutdown(
     /** Lets other members take over the vote and the leadership, while clients are still served. */
     Behavior<Done> prepare() {
         return Behaviors.setup(context -> {
-            var delay =
-                    controller.beforeStop(member, electionTimeout, () -> parent.tell(new Member.AwaitsHandover(true)));
+            var delay = controller.beforeStop(
+                    member, config.electionTimeout(), () -> parent.tell(new Member.AwaitsHandover(true)));
             return after(delay.orElse(Behaviors.stopped()), () -> {
                 parent.tell(new Member.AwaitsHandover(false));
                 if (isAlone()) log.info("skipped leadership transfer for single voting member cluster");
@@ -54,7 +52,7 @@ record MemberShutdown(
 
     private Behavior<Done> handOver(Supplier<Behavior<Done>> next) {
         if (isAlone() || !member.status().isLeader()) return next.get();
-        return after(LeadershipHandover.create(member, electionTimeout), next);
+        return after(LeadershipHandover.create(member, config), next);
     }
 
     /** The member may have acknowledged writes that its WAL lacks (ADR 24), and its disk may be the only one that survives. */

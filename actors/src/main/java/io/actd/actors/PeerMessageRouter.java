@@ -5,6 +5,7 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.corruption.StoreRepairer;
 import io.actd.actors.forwarding.LeaderForwarder;
+import io.actd.actors.health.HealthMonitor;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerListener;
 import io.actd.actors.peer.PeerMessage;
@@ -36,6 +37,7 @@ final class PeerMessageRouter implements PeerListener {
             ActorRef<SnapshotReceiver.Command> receiver,
             ActorRef<CorruptionChecker.Command> corruption,
             ActorRef<StoreRepairer.Command> repairer,
+            ActorRef<HealthMonitor.Command> health,
             PeerQueries queries,
             Consumer<PeerAddress> introductions,
             Consumer<Reachability> reachability) {}
@@ -81,6 +83,8 @@ final class PeerMessageRouter implements PeerListener {
             case PeerMessage.Alive alive -> {
                 if (alive.version() != null) connections.recordVersion(alive.from(), alive.version());
                 to.introductions().accept(new PeerAddress(alive.from(), alive.peerUrls()));
+                connections.recordHealth(alive.from(), alive.health());
+                if (alive.health() != null) to.health().tell(new HealthMonitor.Reported(alive.from(), alive.health()));
                 if (!alive.revisions().isEmpty())
                     to.corruption().tell(new CorruptionChecker.Revisions(alive.from(), alive.revisions()));
             }
@@ -107,6 +111,13 @@ final class PeerMessageRouter implements PeerListener {
     public void onUnreachable(long peer) {
         var to = actors;
         if (to != null) to.raftNode().tell(new RaftNode.PeerUnreachable(peer));
+    }
+
+    @Override
+    public void onDown(long peer) {
+        connections.recordShutdown(peer);
+        var to = actors;
+        if (to != null) to.raftNode().tell(new RaftNode.PeerDown(peer));
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.actd.grpc;
 
+import java.util.concurrent.CompletableFuture;
+import io.actd.actors.api.ServiceStatus;
+import java.util.function.Consumer;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.protobuf.ByteString;
@@ -13,7 +16,7 @@ import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberExtensions;
-import io.actd.actors.member.MemberReports;
+
 import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerMessage;
@@ -230,7 +233,13 @@ public final class TestServer implements AutoCloseable {
     }
 
     private static TestServer start(Path dir, ApiConfig config, Options options) throws Exception {
-        var reports = new MemberReports();
+        var opened = new CompletableFuture<MemberApi>();
+var ready = new CompletableFuture<MemberApi>();
+Consumer<Member.Report> reports = report -> {
+if (report instanceof Member.Opened member) opened.complete(member.api());
+if (report instanceof Member.StatusChanged(var status) && status.phase() == ServiceStatus.Phase.SERVING) ready.complete(opened.join());
+if (report instanceof Member.Exited(var cause) && cause != null) ready.completeExceptionally(cause);
+};
 
         var system = ActorSystem.create(
                 Member.create(
@@ -247,7 +256,7 @@ public final class TestServer implements AutoCloseable {
                 BootstrapSetup.create(ConfigFactory.parseString(options.settings + "\n" + PEKKO)
                                 .withFallback(ConfigFactory.load(WITHOUT_MANIFESTS)))
                         .withClassloader(WITHOUT_MANIFESTS));
-        var member = options.view.apply(reports.ready.get(60, TimeUnit.SECONDS));
+        var member = options.view.apply(ready.get(60, TimeUnit.SECONDS));
         var serving = new AtomicBoolean(true);
         var processor = ApiServer.processor(system, member, config, options.metrics);
         var api = new ApiServer(system, processor, config, options.metrics, serving::get);
@@ -274,7 +283,7 @@ public final class TestServer implements AutoCloseable {
                 /* maxWals= */ 5,
                 /* heartbeat= */ Duration.ofMillis(100),
                 /* electionTimeout= */ Duration.ofSeconds(1),
-                /* preVote= */ true,
+                /* preVote= */ true, /* avoidsSlowMembers= */ true,
                 /* initialTickAdvance= */ true,
                 /* snapshotCount= */ 1000,
                 /* catchupEntries= */ 500,

@@ -67,12 +67,6 @@ public sealed interface Effect {
     /** Install the received snapshot: the leader's {@link Message.InstallSnapshot} is ahead of the local log or of a lost store. */
     record InstallSnapshot(SnapshotMetadata snapshot, long leader) implements Effect {}
 
-    /**
-     * The leader's disk has completed no write for an election timeout while its peers' disks have. The leader tries to
-     * transfer leadership to member {@code to}.
-     */
-    record DiskStalled(long to) implements Effect {}
-
     /** The leadership transfer to member {@code to} has succeeded ({@code completed}) or failed. */
     record TransferEnded(long to, boolean completed) implements Effect {}
 

@@ -72,8 +72,17 @@ public sealed interface Event {
     /** Transfer leadership to this voter (thesis §3.10); 0 aborts a transfer in progress. */
     record TransferLeadership(long to) implements Event {}
 
+    /** Names the voters that a leader prefers, best first, if it has to hand over by itself: when it loses its store, its quorum or its vote. */
+    record SuccessorsRanked(List<Long> voters) implements Event {}
+
     /** The transport lost messages or the connection to this peer. The leader goes back to probing it. */
     record PeerUnreachable(long peer) implements Event {}
+
+    /**
+     * The process of this peer has closed all connections, and accepts no new one. If it was the leader, its followers elect another at once.
+     * A wrong report costs nothing unless a majority has it, so the event is ignored without pre-votes.
+     */
+    record PeerDown(long peer) implements Event {}
 
     /**
      * A snapshot transfer to this peer has finished. If it was delivered, the leader now tells the peer to install it.

@@ -7,6 +7,7 @@ import io.actd.raft.Message.AppendEntries;
 import io.actd.raft.Message.AppendEntriesResponse;
 import io.actd.raft.invariant.Invariant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The follower role (§5.1): responds to candidates and leaders, forwards client requests to the leader, and campaigns
@@ -15,6 +16,9 @@ import java.util.List;
 final class Follower implements Role {
     /** A forwarded read can take three round trips: one to the leader, the heartbeat round in flight, and its own round. */
     private static final int READ_ELECTION_TIMEOUTS = 2;
+
+    /** The time that each voter gets to win after the leader has gone down, before the next one campaigns. */
+    private static final int TICKS_PER_CANDIDATE = 2;
 
     private final RaftState state;
     private final ForwardedReads reads;
@@ -29,6 +33,12 @@ final class Follower implements Role {
      * result is reported.
      */
     private long transferTo;
+
+    /** The leader's process is gone, and {@link #elapsedTicks} was advanced to this member's turn to campaign. */
+    private boolean leaderDown;
+
+    /** The last pre-vote request since the leader's last message. Its sender may have noticed earlier that the leader is down. */
+    private Message.@Nullable RequestVote ignoredPreVote;
 
     Follower(RaftState state, long leader, long transferTo) {
         this.state = state;
@@ -60,8 +70,11 @@ final class Follower implements Role {
     public Role receive(Message message) {
         switch (message) {
             case Message.RequestVote request -> {
-                if (handleVoteRequest(request) && !request.preVote()) {
+                boolean granted = handleVoteRequest(request);
+                if (granted && !request.preVote()) {
                     elapsedTicks = 0; // §5.2: granting a vote counts as communication
+                } else if (!granted && leaderDown && isNeededByAnyCandidate()) {
+                    return campaign(); // its log is the longer one
                 }
             }
             case AppendEntries append -> {
@@ -109,10 +122,36 @@ final class Follower implements Role {
         return this;
     }
 
+    /** The remaining voters campaign in descending order of their IDs, the first one at once, so that they do not split the vote. */
+    Role onLeaderDown() {
+        long former = leader;
+        long ahead = state.membership().voters().stream()
+                .filter(voter -> voter != former && voter > state.self())
+                .count();
+        forgetLeader();
+        leaderDown = true;
+        elapsedTicks = Math.max(elapsedTicks, electionTimeoutTicks - TICKS_PER_CANDIDATE * (int) ahead);
+        return ahead == 0 && !state.isStoreLost() ? campaign() : this;
+    }
+
+    private boolean isNeededByAnyCandidate() {
+        return state.membership().voters().size() - 1 <= state.membership().quorum();
+    }
+
+    void onPreVoteIgnored(Message.RequestVote request) {
+        ignoredPreVote = request;
+    }
+
+    Message.@Nullable RequestVote ignoredPreVote() {
+        return ignoredPreVote;
+    }
+
     private void onLeaderContact(long from) {
         Invariant.check(leader == 0 || leader == from, "one-leader-per-term", leader, from);
         elapsedTicks = 0;
         leader = from;
+        leaderDown = false;
+        ignoredPreVote = null;
         reportTransferResult(transferTo == from);
     }
 

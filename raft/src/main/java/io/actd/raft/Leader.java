@@ -42,11 +42,6 @@ final class Leader implements Role {
 
     private long deferredBytes;
 
-    private final DiskStallDetector diskStallDetector = new DiskStallDetector();
-
-    /** Target of the last transfer caused by a disk stall, 0 if none. */
-    private long lastStallTransferee;
-
     /**
      * Positive once this leader is removed or demoted. From then on it only spreads the commit index and prompts a successor
      * (thesis §4.2.2).
@@ -101,8 +96,6 @@ final class Leader implements Role {
             transferLeadership(replication.mostAdvancedVoterWithStore());
         } else if (state.ownRemovalFromPair() != 0) {
             advanceCommit(); // repeats a transfer that has failed
-        } else if (isDiskStalled()) {
-            transferAfterDiskStall();
         }
         if (++ticksSinceHeartbeat >= state.config().heartbeatTicks()) {
             ticksSinceHeartbeat = 0;
@@ -370,23 +363,6 @@ final class Leader implements Role {
         }
     }
 
-    private boolean isDiskStalled() {
-        return diskStallDetector.isStalled(
-                state.durableIndex(),
-                state.log().lastIndex(),
-                state.commitIndex(),
-                state.config().electionTicks());
-    }
-
-    /** Transfers leadership to the voter with the highest match index, skipping the target of the previous attempt. */
-    private void transferAfterDiskStall() {
-        lastStallTransferee = replication.mostAdvancedVoter(lastStallTransferee);
-        if (lastStallTransferee != 0 && lastStallTransferee != state.self()) {
-            state.report(new Effect.DiskStalled(lastStallTransferee));
-            transferLeadership(lastStallTransferee);
-        }
-    }
-
     private void abortTransfer() {
         state.report(new Effect.TransferEnded(transferTo, false));
         transferTo = 0;
@@ -422,6 +398,10 @@ final class Leader implements Role {
 
     boolean hasLostStore(long peer) {
         return replication.hasLostStore(peer);
+    }
+
+    void onSuccessorsRanked(List<Long> voters) {
+        replication.setSuccessors(voters);
     }
 
     @Override

@@ -35,8 +35,11 @@ final class Progress {
     /** [volatile] next entry to send, above {@link #matchIndex} (Figure 2). */
     private long nextIndex;
 
-    /** The last entry sent in REPLICATE, just before {@link #nextIndex}. It may no longer be in memory. */
+    /** The last entry sent, which in REPLICATE is just before {@link #nextIndex}. It may no longer be in memory. */
     private EntryId lastSent = EntryId.ZERO;
+
+    /** PROBE: the entry before those that the unanswered probe has carried; null if there are none. */
+    private @Nullable EntryId probed;
 
     /** Entries for this peer are being read from disk. */
     private boolean reading;
@@ -130,19 +133,42 @@ final class Progress {
     }
 
     /** Records that an append with these entries, possibly none, was sent. */
-    void onSent(List<Entry> entries, long commitIndex) {
+    void onSent(EntryId previous, List<Entry> entries, long commitIndex) {
         sentCommitIndex = commitIndex;
-        if (mode == Mode.PROBE) {
-            paused = true;
-        } else if (!entries.isEmpty()) {
-            lastSent = entries.get(entries.size() - 1).id();
-            nextIndex = lastSent.index() + 1;
-            long bytes = 0;
-            for (Entry entry : entries) {
-                bytes += entry.sizeBytes();
-            }
-            window.add(lastSent.index(), bytes);
+        paused = mode == Mode.PROBE;
+        if (entries.isEmpty()) {
+            return;
         }
+        lastSent = entries.getLast().id();
+        if (mode == Mode.PROBE) {
+            probed = previous;
+        } else {
+            nextIndex = lastSent.index() + 1;
+        }
+        long bytes = 0;
+        for (Entry entry : entries) {
+            bytes += entry.sizeBytes();
+        }
+        window.add(lastSent.index(), bytes);
+    }
+
+    /** Returns the entry at which to repeat the probe without entries, because those may still be on their way; null to send them. */
+    @Nullable
+    EntryId probed() {
+        return probed;
+    }
+
+    /** Records that the messages in flight may have been lost. */
+    void onUnreachable() {
+        if (mode == Mode.REPLICATE) {
+            becomeProbe();
+        }
+        forgetInflight();
+    }
+
+    private void forgetInflight() {
+        probed = null;
+        window.clear();
     }
 
     /** Returns false if a disk read for this peer is already in progress. */
@@ -193,8 +219,10 @@ final class Progress {
     private void becomeReplicate() {
         mode = Mode.REPLICATE;
         if (!hasLostStore()) delivered = null;
-        window.clear();
-        nextIndex = matchIndex + 1;
+        // If the entries of the probe were lost, the peer rejects the next append.
+        nextIndex = Math.max(matchIndex, probed == null ? 0 : lastSent.index()) + 1;
+        probed = null;
+        window.acknowledge(matchIndex);
     }
 
     /**
@@ -212,6 +240,7 @@ final class Progress {
                 }
                 nextIndex = Math.max(Math.min(rejectedIndex, maxMatchIndex + 1), matchIndex + 1);
                 paused = false;
+                forgetInflight();
                 return true;
             }
             case REPLICATE -> {
@@ -233,7 +262,7 @@ final class Progress {
         mode = Mode.PROBE;
         if (!hasLostStore()) delivered = null;
         paused = false;
-        window.clear();
+        forgetInflight();
         nextIndex = matchIndex + 1;
     }
 
@@ -246,7 +275,7 @@ final class Progress {
     void becomeSnapshot(long logStartIndex) {
         mode = Mode.SNAPSHOT;
         snapshotFromIndex = logStartIndex;
-        window.clear();
+        forgetInflight();
     }
 
     void onSnapshotStarted() {

@@ -59,6 +59,10 @@ public final class Raft {
             case Event.Campaign campaign -> become(role.campaign());
             case Event.TransferLeadership transfer -> become(role.transferLeadership(transfer.to()));
             case Event.PeerUnreachable unreachable -> role.onPeerUnreachable(unreachable.peer());
+            case Event.PeerDown down -> onPeerDown(down.peer());
+            case Event.SuccessorsRanked ranked -> {
+                if (role instanceof Leader leader) leader.onSuccessorsRanked(ranked.voters());
+            }
             case Event.SnapshotSent sent -> role.onSnapshotSent(sent);
             case Event.SnapshotInstalled installed -> {
                 saveCommit = true;
@@ -75,6 +79,18 @@ public final class Raft {
             }
         }
         return state.finish(role, saveCommit);
+    }
+
+    private void onPeerDown(long peer) {
+        if (role instanceof Follower follower
+                && follower.leader() == peer
+                && state.config().preVote()) {
+            RequestVote ignored = follower.ignoredPreVote();
+            become(follower.onLeaderDown());
+            if (ignored != null) {
+                receive(ignored);
+            }
+        }
     }
 
     private void become(Role next) {
@@ -96,6 +112,9 @@ public final class Raft {
         }
         if (message.term() > state.currentTerm()) {
             if (message instanceof RequestVote request && !request.leadershipTransfer() && role.hasCurrentLeader()) {
+                if (role instanceof Follower follower && request.preVote()) {
+                    follower.onPreVoteIgnored(request);
+                }
                 return; // §6, thesis §4.2.3: a member with a current leader neither votes nor adopts the term
             }
             if (!carriesFutureTerm(message)) {

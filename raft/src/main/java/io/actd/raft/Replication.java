@@ -21,6 +21,7 @@ final class Replication {
 
     private final RaftState state;
     private final Map<Long, Progress> peers = new TreeMap<>(Long::compareUnsigned);
+    private List<Long> successors = List.of();
 
     Replication(RaftState state) {
         this.state = state;
@@ -80,6 +81,11 @@ final class Replication {
         boolean empty = evenIfEmpty;
         while (progress.maySend()
                 && (empty || progress.nextIndex() <= state.log().lastIndex())) {
+            EntryId probed = progress.probed();
+            if (probed != null) {
+                send(peer, progress, probed, List.of());
+                return;
+            }
             if (!state.log().hasTermAt(progress.nextIndex() - 1)) {
                 readLog(peer, progress);
                 return;
@@ -99,7 +105,7 @@ final class Replication {
     private void send(long peer, Progress progress, EntryId previous, List<Entry> entries) {
         state.send(new AppendEntries(
                 state.self(), peer, state.currentTerm(), previous, entries, state.publishableCommitIndex()));
-        progress.onSent(entries, state.publishableCommitIndex());
+        progress.onSent(previous, entries, state.publishableCommitIndex());
     }
 
     /**
@@ -133,7 +139,10 @@ final class Replication {
             sendSnapshot(read.peer(), progress);
             return;
         }
-        if (!inMemory && read.previous().index() == progress.nextIndex() - 1 && progress.maySend()) {
+        if (!inMemory
+                && read.previous().index() == progress.nextIndex() - 1
+                && progress.maySend()
+                && progress.probed() == null) {
             send(read.peer(), progress, read.previous(), read.entries());
         }
         send(read.peer(), progress, progress.mode() == Progress.Mode.PROBE);
@@ -242,8 +251,8 @@ final class Replication {
 
     void onUnreachable(long peer) {
         Progress progress = peers.get(peer);
-        if (progress != null && progress.mode() == Progress.Mode.REPLICATE) {
-            progress.becomeProbe();
+        if (progress != null) {
+            progress.onUnreachable();
         }
     }
 
@@ -263,13 +272,22 @@ final class Replication {
         return progress != null && progress.hasLostStore();
     }
 
-    /** The active voter with the highest match index among those that have a store; 0 if there is none. */
+    void setSuccessors(List<Long> bestFirst) {
+        successors = bestFirst;
+    }
+
+    /** Is higher for a better successor. */
+    private int preference(long voter) {
+        return successors.reversed().indexOf(voter);
+    }
+
+    /** The preferred active voter among those that have a store; 0 if there is none. */
     long mostAdvancedVoterWithStore() {
         return peers.entrySet().stream()
                 .filter(peer -> state.membership().isVoter(peer.getKey())
                         && peer.getValue().canLead())
                 .map(Map.Entry::getKey)
-                .max(Comparator.comparingLong(this::matchIndex))
+                .max(Comparator.comparingInt(this::preference).thenComparingLong(this::matchIndex))
                 .orElse(0L);
     }
 
@@ -330,16 +348,13 @@ final class Replication {
     }
 
     /**
-     * The voter other than {@code except} with the highest match index; ties go to the lowest id. 0 if there is none.
+     * The voter other than {@code except} with the highest match index; ties go to the preferred one. 0 if there is none.
      */
     long mostAdvancedVoter(long except) {
-        long best = 0;
-        for (long voter : state.membership().voters()) {
-            if (voter != except && (best == 0 || matchIndex(voter) > matchIndex(best))) {
-                best = voter;
-            }
-        }
-        return best;
+        return state.membership().voters().stream()
+                .filter(voter -> voter != except)
+                .max(Comparator.comparingLong(this::matchIndex).thenComparingInt(this::preference))
+                .orElse(0L);
     }
 
     long matchIndex(long peer) {

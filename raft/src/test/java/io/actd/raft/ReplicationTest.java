@@ -443,4 +443,16 @@ class ReplicationTest {
         assertEquals(
                 1, node.propose("y".repeat(900)).seen(Effect.Appended.class).size());
     }
+
+    @Test
+    void probeIsSlow_itsEntriesAreSentOnce() {
+        var node = SingleNodeFixture.leader().on(new Event.PeerUnreachable(2)).propose("large");
+        for (int i = 0; i < 3; i++) node.receive(new Message.HeartbeatResponse(2, 1, 1, 0));
+        node.receive(node.ack(2, 1)); // the follower has the entry, but has not synced it
+        assertEquals(
+                1,
+                node.sent(Message.AppendEntries.class).stream()
+                        .filter(sent -> sent.to() == 2 && !sent.entries().isEmpty())
+                        .count());
+    }
 }

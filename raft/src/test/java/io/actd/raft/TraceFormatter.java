@@ -52,7 +52,7 @@ final class TraceFormatter {
             case Effect.SendSnapshot e -> "sends a snapshot to " + e.peer();
             case Effect.InstallSnapshot e ->
                 "installs snapshot " + id(e.snapshot().id());
-            case Effect.DiskStalled e -> "has a stalled disk, transfers leadership to " + e.to();
+
             case Effect.TransferEnded e -> "transfer to " + e.to() + (e.completed() ? " completed" : " failed");
         };
     }

@@ -26,6 +26,9 @@ public sealed interface MemberEvent {
     /** The leader or the term has changed. The new status may have no leader. */
     record LeaderChanged(RaftStatus status) implements MemberEvent {}
 
+    /** The leader's process has closed its connections, and accepts no new ones. */
+    record LeaderDown() implements MemberEvent {}
+
     /**
      * The member was asked to vote in this term, or was told to campaign for it.
      *

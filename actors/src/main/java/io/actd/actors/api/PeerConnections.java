@@ -2,8 +2,8 @@ package io.actd.actors.api;
 
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.ServerVersion;
+import io.actd.protocol.peer.PeerProto.Health;
 import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +23,7 @@ public final class PeerConnections {
     private final ConcurrentHashMap<Long, Activity> byPeer = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, ServerVersion> versions = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, Long> heartbeatResponseNanos = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, Health> health = new ConcurrentHashMap<>();
     private final Clock clock;
     private final long idleTimeoutNanos;
 
@@ -75,6 +76,7 @@ public final class PeerConnections {
     /** Stops tracking all peers that are not in this set. */
     public void retain(Set<Long> peers) {
         byPeer.keySet().retainAll(peers);
+        health.keySet().retainAll(peers);
         heartbeatResponseNanos.keySet().retainAll(peers);
     }
 
@@ -102,18 +104,14 @@ public final class PeerConnections {
         return known.disconnects() + (isIdle(known, clock.nanoTime()) ? 1 : 0);
     }
 
-    /** The peer of this set that has been connected longest; empty if none is connected. */
-    public OptionalLong longestConnected(Set<Long> peers) {
-        long longest = -1;
-        var result = OptionalLong.empty();
-        for (long peer : peers) {
-            long nanos = connectedNanos(peer);
-            if (nanos > longest) {
-                longest = nanos;
-                result = OptionalLong.of(peer);
-            }
-        }
-        return result;
+    /** Records what a member, which may be this one, has measured about itself; null if it reports nothing. */
+    public void recordHealth(long member, @Nullable Health reported) {
+        health.compute(member, (id, former) -> reported);
+    }
+
+    /** Returns the last report of a member, or null. It is current only while that member is connected. */
+    public @Nullable Health healthOf(long member) {
+        return health.get(member);
     }
 
     /** How many of these peers have been connected for at least {@code minNanos}. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param storeFault null if the store can be used
  * @param shortage null unless the member is out of service for lack of space
  * @param awaitsHandover whether a stopping member waits for other members to take over its vote
+ * @param degradation null unless the clients would be much better served by the other members
  */
 public record ServiceStatus(
         Phase phase,
@@ -18,9 +19,10 @@ public record ServiceStatus(
         String notReadyReason,
         @Nullable StoreFault storeFault,
         @Nullable SpaceShortage shortage,
-        boolean awaitsHandover) {
+        boolean awaitsHandover,
+        @Nullable Degradation degradation) {
     /** The status of a member that has just been created. */
-    public static final ServiceStatus INITIAL = new ServiceStatus(Phase.JOINING, false, "", null, null, false);
+    public static final ServiceStatus INITIAL = new ServiceStatus(Phase.JOINING, false, "", null, null, false, null);
 
     /** The phases of a member's life cycle. */
     public enum Phase {
@@ -48,6 +50,14 @@ public record ServiceStatus(
         CORRUPT
     }
 
+    /**
+     * Why the clients should leave a member that still runs (ADR 26).
+     *
+     * @param reason for example {@code it is far behind the other members}
+     * @param hung whether its store makes no progress at all, so that it is not alive either
+     */
+    public record Degradation(String reason, boolean hung) {}
+
     /** Returns the error for clients while the member is out of service; otherwise null. */
     public @Nullable EtcdError error() {
         if (storeFault == StoreFault.AWAITS_INSTALL) return EtcdError.INSTALLING_SNAPSHOT;
@@ -56,26 +66,30 @@ public record ServiceStatus(
     }
 
     public ServiceStatus withPhase(Phase next) {
-        return new ServiceStatus(next, caughtUp, notReadyReason, storeFault, shortage, awaitsHandover);
+        return new ServiceStatus(next, caughtUp, notReadyReason, storeFault, shortage, awaitsHandover, degradation);
     }
 
     public ServiceStatus asCaughtUp() {
-        return new ServiceStatus(phase, true, notReadyReason, storeFault, shortage, awaitsHandover);
+        return new ServiceStatus(phase, true, notReadyReason, storeFault, shortage, awaitsHandover, degradation);
     }
 
     public ServiceStatus withNotReadyReason(String reason) {
-        return new ServiceStatus(phase, caughtUp, reason, storeFault, shortage, awaitsHandover);
+        return new ServiceStatus(phase, caughtUp, reason, storeFault, shortage, awaitsHandover, degradation);
     }
 
     public ServiceStatus withStoreFault(@Nullable StoreFault fault) {
-        return new ServiceStatus(phase, caughtUp, notReadyReason, fault, shortage, awaitsHandover);
+        return new ServiceStatus(phase, caughtUp, notReadyReason, fault, shortage, awaitsHandover, degradation);
     }
 
     public ServiceStatus withShortage(@Nullable SpaceShortage found) {
-        return new ServiceStatus(phase, caughtUp, notReadyReason, storeFault, found, awaitsHandover);
+        return new ServiceStatus(phase, caughtUp, notReadyReason, storeFault, found, awaitsHandover, degradation);
     }
 
     public ServiceStatus withAwaitsHandover(boolean waits) {
-        return new ServiceStatus(phase, caughtUp, notReadyReason, storeFault, shortage, waits);
+        return new ServiceStatus(phase, caughtUp, notReadyReason, storeFault, shortage, waits, degradation);
+    }
+
+    public ServiceStatus withDegradation(@Nullable Degradation found) {
+        return new ServiceStatus(phase, caughtUp, notReadyReason, storeFault, shortage, awaitsHandover, found);
     }
 }

@@ -2,18 +2,30 @@ package io.actd.actors.api;
 
 /** Why a leader hands its leadership to another member. */
 public enum TransferReason {
-    /** A client has called MoveLeader. */
-    REQUESTED,
-    /** The leader is shutting down. */
-    SHUTDOWN,
-    /** A policy for the placement of members prefers another leader. */
-    PLACEMENT,
-    /** The leader's disk does not complete a write. */
-    STALLED_DISK,
-    /** The leader's disk is nearly full. */
-    FULL_DISK,
-    /** The leader's store is corrupt. */
-    CORRUPT_STORE,
-    /** The leader does not hear from a majority. */
-    LOST_QUORUM
+    REQUESTED("a client requested it"),
+    SHUTDOWN("it was shutting down"),
+    PLACEMENT("managed membership chose another leader"),
+    SLOW_CPU("it got too little CPU time"),
+    SLOW_WAL("its WAL was slow"),
+    SLOW_STORE("its store was slow"),
+    SLOW_LINKS("its links to the other voters were slow"),
+    FULL_DISK("its disk was nearly full"),
+    CORRUPT_STORE("its store was corrupt"),
+    LOST_QUORUM("it had lost its quorum");
+
+    private final String text;
+
+    TransferReason(String text) {
+        this.text = text;
+    }
+
+    /** Returns the words that follow "the leader handed over, because". */
+    public String text() {
+        return text;
+    }
+
+    /** Returns whether something was wrong with the leader. */
+    public boolean isFailure() {
+        return this != REQUESTED && this != SHUTDOWN && this != PLACEMENT;
+    }
 }

@@ -226,7 +226,10 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
                     return onMessage(install);
                 }
                 case ReadAt read -> waitingReads.add(read);
-                case StoreFlushed done -> flush = new Idle();
+                case StoreFlushed done -> {
+                    dependencies.flushTimer().stop();
+                    flush = new Idle();
+                }
 
                 case Command superseded -> {} // the snapshot has all entries, and is durable
             }
@@ -426,6 +429,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
                 "flushed-not-beyond-applied",
                 flushed.snapshot().index(),
                 state.appliedIndex());
+        dependencies.flushTimer().stop();
         flush = new Idle();
         recordMemory();
         owner.tell(new StoreDurable(flushed.snapshot()));
@@ -448,6 +452,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         else if (flush instanceof Idle && (flushDue || unflushed.usedBytes() > FLUSH_BYTES)) flush = beginFlush(false);
         if (flush instanceof Held held && held.flush().snapshot().index() <= state.persistedIndex()) {
             flusher.tell(held.flush());
+            dependencies.flushTimer().start();
             flush = new Writing();
         }
     }

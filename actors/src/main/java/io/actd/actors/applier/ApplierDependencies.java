@@ -2,6 +2,7 @@ package io.actd.actors.applier;
 
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.OperationTimer;
 import io.actd.actors.api.ServiceStatus.StoreFault;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
@@ -29,6 +30,7 @@ public record ApplierDependencies(
         ActorRef<Lessor.Command> lessor,
         ActorRef<StoreFlusher.Command> flusher,
         Duration flushInterval,
+        OperationTimer flushTimer,
         Environment environment,
         MemberMetrics metrics,
         MemberListener listener,

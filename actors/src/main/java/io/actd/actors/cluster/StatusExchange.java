@@ -73,6 +73,7 @@ public final class StatusExchange {
         if (status.storeFault() == StoreFault.AWAITS_REPAIR) return "its next entry needs a corrupt record";
         var shortage = status.shortage();
         if (shortage != null) return shortage.reason();
+        if (status.degradation() != null) return status.degradation().reason();
         return member.state().alarms().active(AlarmType.NONE).stream()
                 .filter(alarm -> alarm.getMemberID() == member.memberId())
                 .map(alarm -> "alarm " + alarm.getAlarm())

@@ -5,6 +5,7 @@ import io.actd.actors.api.SpaceShortage;
 import io.actd.actors.api.TransferReason;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.cluster.StatusExchange;
+import io.actd.actors.member.LeaderPolicy;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.snapshot.SnapshotRoom;
@@ -20,7 +21,6 @@ import io.actd.protocol.extension.MemberStatus;
 import io.actd.statemachine.CommandPayload;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -204,13 +204,12 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
         react(space, dispensable);
         if (!dispensable || proposing || !member.status().isLeader()) return;
         var self = getContext().getSelf();
-        healthy.entrySet().stream()
-                .filter(voter -> StatusExchange.hasResponded(voter.getValue()))
-                .max(Comparator.comparingLong(voter -> voter.getValue().getAppliedIndex()))
+        LeaderPolicy.of(member, config.heartbeat()).successors().stream()
+                .filter(voter -> healthy.containsKey(voter) && StatusExchange.hasResponded(healthy.get(voter)))
+                .findFirst()
                 .ifPresent(voter -> {
                     proposing = true;
-                    member.transferLeadership(
-                            voter.getKey(), TransferReason.FULL_DISK, outcome -> self.tell(new Completed()));
+                    member.transferLeadership(voter, TransferReason.FULL_DISK, outcome -> self.tell(new Completed()));
                 });
     }
 

@@ -68,6 +68,11 @@ public interface MemberApi extends ProposalApi, ReadApi {
     /** The peers that are connected to this member. */
     PeerConnections connections();
 
+    /** See {@link LeaderPolicy#isSlow}. It is false if this member does not avoid slow members. */
+    default boolean isSlow(long voter) {
+        return false;
+    }
+
     /**
      * Asks a member, which may be this one, for its status. The stage never fails. If the member is not
      * connected or does not respond within an election timeout, the result has only {@code reachable}. It never has {@code member}.

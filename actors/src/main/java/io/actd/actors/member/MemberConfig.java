@@ -19,6 +19,7 @@ import java.util.List;
  * @param heartbeat the duration of one tick
  * @param electionTimeout a multiple of {@code heartbeat}
  * @param preVote whether an election starts with a pre-vote (thesis §9.6)
+ * @param avoidsSlowMembers whether the leadership and the clients leave this member if it is slower than the others (ADR 26)
  * @param initialTickAdvance whether to shorten the first election timeout if there is no member to wait for
  *     (spec operations.md §2.1)
  * @param snapshotCount applied entries between two snapshots
@@ -45,6 +46,7 @@ public record MemberConfig(
         Duration heartbeat,
         Duration electionTimeout,
         boolean preVote,
+        boolean avoidsSlowMembers,
         boolean initialTickAdvance,
         long snapshotCount,
         long catchupEntries,
@@ -125,6 +127,7 @@ public record MemberConfig(
                 heartbeat,
                 electionTimeout,
                 preVote,
+                avoidsSlowMembers,
                 initialTickAdvance,
                 snapshotCount,
                 catchupEntries,

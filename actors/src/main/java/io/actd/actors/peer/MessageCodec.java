@@ -82,6 +82,7 @@ final class MessageCodec {
             }
             case PeerMessage.Alive m -> {
                 var alive = out.getAliveBuilder().addAllPeerUrls(m.peerUrls()).putAllRevisions(m.revisions());
+                if (m.health() != null) alive.setHealth(m.health());
                 if (m.version() != null) alive.setVersion(m.version().toString());
             }
             case PeerMessage.Query(var from, var to, var id, HistoryPosition after) ->
@@ -291,7 +292,13 @@ final class MessageCodec {
             case ALIVE -> {
                 var m = in.getAlive();
                 var version = m.getVersion().isEmpty() ? null : ServerVersion.parse(m.getVersion());
-                yield new PeerMessage.Alive(from, to, version, m.getPeerUrlsList(), m.getRevisionsMap());
+                yield new PeerMessage.Alive(
+                        from,
+                        to,
+                        version,
+                        m.getPeerUrlsList(),
+                        m.getRevisionsMap(),
+                        m.hasHealth() ? m.getHealth() : null);
             }
             case STATUS_REQUEST ->
                 new PeerMessage.Query(

@@ -1,14 +1,18 @@
 package io.actd.actors.peer;
 
+import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
 import io.actd.protocol.peer.PeerProto.ChannelType;
-import io.actd.raft.Message;
-import io.actd.raft.Payload;
+import io.netty.channel.ConnectTimeoutException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.DeadLetterSuppression;
@@ -23,28 +27,29 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends this member's messages to one peer, on two {@link PeerChannel}s (ADR 15). The Pipeline carries snapshots and records, so that they do not delay
- * heartbeats, and the Stream carries everything else. Once the Stream has failed, it uses the Pipeline's connection whenever it has none.
- * It does not do so earlier, so that messages do not change connections while both channels are just connecting.
+ * Keeps the connections to one peer, and tells its two {@link PeerChannel}s which to use (ADR 15). Each uses the oldest connection of its
+ * type, so that its messages stay in order. After a failure, a channel without a connection uses that of the other. It does not do so
+ * earlier, so that messages do not change connections while both channels are just connecting.
  *
  * <p>It dials round-robin: the peer's URLs from the membership, and the addresses at which the peer was found. It also uses the
  * connections that the peer dials. So two members can communicate as long as one of them can reach the other. All connections must
  * lead to the same process; the process at the URLs from the membership has precedence.
  *
- * <p>Without a connection, messages are queued until the next dial attempt fails. They are then reported as unsent,
- * like those that overflow a channel. On failure: restarted, with new connections.
+ * <p>When the last connection closes, it dials again at once. If the address that worked until then turns it away, the peer is reported as down.
+ * A timeout proves nothing. On failure: restarted, with new connections.
  */
 final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     private static final Duration REDIAL_DELAY = Duration.ofMillis(200);
-    private static final int PIPELINE_MESSAGES = 64;
-    private static final long LOST_REPORT_INTERVAL_NANOS =
-            Duration.ofMillis(200).toNanos();
+
+    /** A proxy accepts a connection even if the process behind it is gone, but one closed connection may also be one more reset. */
+    private static final int MAX_QUICK_DIALS = 3;
+
+    private static final Duration QUICK_DIAL_DELAY = Duration.ofMillis(5);
+
     /** A process that has been silent for this long may be replaced by one that dials in with its member ID. */
     private static final long STALE_NANOS = PeerConnection.KEEPALIVE_INTERVAL.toNanos() * 3 / 2;
 
     sealed interface Command extends DeadLetterSuppression {}
-
-    record Send(PeerMessage message) implements Command {}
 
     record SetUrls(List<PeerUrl> urls) implements Command {}
 
@@ -54,7 +59,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     /** The peer has dialed this member. */
     record Accepted(PeerConnection connection) implements Command {}
 
-    /** Stops the actor, and closes the connections that it dialed. Earlier messages are written first. */
+    /** Stops the actor, and closes the connections that it dialed.  */
     record Stop(ActorRef<Done> replyTo) implements Command {}
 
     private record Dial(ChannelType type) implements Command {}
@@ -90,13 +95,27 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     private final Map<ChannelType, Attempt> attempts = new EnumMap<>(ChannelType.class);
     private final TimerScheduler<Command> timers;
     private final Urls urls;
-    private long lostReportedNanos;
+
+    /** Oldest first; may contain closed ones. */
+    private final List<PeerConnection> connections = new ArrayList<>();
+
+    private boolean hasFailed;
+
+    /** Where the last attempt to dial the Stream has reached the peer; null if it has failed. */
+    private @Nullable PeerUrl workingUrl;
+
+    /** The attempts that are left before the peer counts as down; 0 unless its last connection has just closed. */
+    private int quickDials;
+
+    private long disconnectedNanos;
 
     private Peer(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             long id,
             Urls urls,
+            PeerChannel stream,
+            PeerChannel pipeline,
             PeerContext peers,
             TcpTransport transport) {
         super(context);
@@ -106,25 +125,29 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         this.urls = urls;
         this.peers = peers;
         this.transport = transport;
-        this.pipeline = new PeerChannel(PIPELINE_MESSAGES, peers);
-        this.stream =
-                new PeerChannel(context.getSystem().settings().config().getInt("actd.peer.stream-queue-size"), peers);
-        this.lostReportedNanos = peers.nanoTime() - LOST_REPORT_INTERVAL_NANOS;
+        this.stream = stream;
+        this.pipeline = pipeline;
+        this.disconnectedNanos = peers.nanoTime() - REDIAL_DELAY.toNanos();
         onDial(ChannelType.STREAM);
         onDial(ChannelType.PIPELINE);
     }
 
-    static Behavior<Command> create(long id, List<PeerUrl> urls, PeerContext peers, TcpTransport transport) {
+    static Behavior<Command> create(
+            long id,
+            List<PeerUrl> urls,
+            PeerChannel stream,
+            PeerChannel pipeline,
+            PeerContext peers,
+            TcpTransport transport) {
         var known = new Urls();
         known.listed = urls;
-        return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new Peer(context, timers, id, known, peers, transport)));
+        return Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new Peer(context, timers, id, known, stream, pipeline, peers, transport)));
     }
 
     @Override
     public Behavior<Command> onMessage(Command command) {
         switch (command) {
-            case Send(PeerMessage message) -> split(message).forEach(this::onSend);
             case SetUrls(List<PeerUrl> changed) -> onSetUrls(changed);
             case SetFoundUrls(List<PeerUrl> found) -> urls.found = found;
             case Accepted(PeerConnection connection) -> onAccepted(connection);
@@ -140,35 +163,9 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         return this;
     }
 
-    /** Splits a long batch of forwarded proposals; the leader accepts or rejects each proposal separately. */
-    static List<PeerMessage> split(PeerMessage message) {
-        if (!(message instanceof PeerMessage.Raft(Message.ForwardedProposal batch))
-                || PeerMessage.RepeatedProposal.fitsOneMessage(batch.payloads())) {
-            return List.of(message);
-        }
-        List<Payload> all = batch.payloads();
-        var parts = new ArrayList<PeerMessage>();
-        for (var half : List.of(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size()))) {
-            parts.addAll(split(new PeerMessage.Raft(
-                    new Message.ForwardedProposal(batch.from(), batch.to(), batch.term(), batch.type(), half))));
-        }
-        return parts;
-    }
-
-    private void onSend(PeerMessage message) {
-        var envelope = MessageCodec.encode(message);
-        var channel = message instanceof PeerMessage.SnapshotChunk || message instanceof PeerMessage.RecordResponse
-                ? pipeline
-                : stream;
-        if (envelope.getSerializedSize() > FrameDecoder.MAX_MESSAGE_BYTES) {
-            reportDropped("it is longer than " + FrameDecoder.MAX_MESSAGE_BYTES + " bytes");
-        } else if (!channel.offer(message, envelope)) {
-            reportUnsent(message, "the sending buffer is full");
-        }
-    }
-
     private void onSetUrls(List<PeerUrl> changed) {
         urls.listed = changed;
+        if (!dialTargets().contains(workingUrl)) workingUrl = null;
         for (var attempt : attempts.values())
             if (!dialTargets().contains(attempt.url())) attempt.abort("its peer URLs have changed");
     }
@@ -181,7 +178,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
 
     /** Closes the connection, and returns true, if a different process with the peer's ID is connected and alive. */
     private boolean rejectSecondProcess(PeerConnection connection) {
-        boolean second = connections()
+        boolean second = connections.stream()
                 .anyMatch(other ->
                         isOtherProcess(other, connection) && other.isOpen() && other.silentNanos() < STALE_NANOS);
         if (second) connection.close("another process is connected with this member ID");
@@ -192,18 +189,37 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         if (!dialed.attempt().equals(attempts.get(dialed.type()))) return; // it began before a restart
         var url = dialed.attempt().url();
         if (dialed.error() != null) {
+            if (dialed.type() == ChannelType.STREAM && retriesQuickly(dialed.error())) return;
             onDialFailed(dialed.type(), url + ": " + PeerIo.describe(dialed.error()));
             return;
         }
         var connection = dialed.attempt().result().join();
+        if (dialed.type() == ChannelType.STREAM) workingUrl = url;
         if (!urls.listed.contains(url) && rejectSecondProcess(connection)) redial(connection.type);
         else add(connection);
+    }
+
+    /** Handles a failure to dial the Stream. Returns true if it is too early to tell whether the peer is down. */
+    private boolean retriesQuickly(Throwable error) {
+        var cause = Throwables.getRootCause(error);
+        boolean turnedAway = quickDials > 0
+                && !(cause instanceof TimeoutException
+                        || cause instanceof ConnectTimeoutException
+                        || cause instanceof UnknownHostException);
+        if (turnedAway && !(cause instanceof ConnectException) && --quickDials > 0) {
+            timers.startSingleTimer(new Dial(ChannelType.STREAM), QUICK_DIAL_DELAY);
+            return true;
+        }
+        if (turnedAway) peers.listener().onDown(id);
+        quickDials = 0;
+        workingUrl = null;
+        return false;
     }
 
     private void onAccepted(PeerConnection connection) {
         if (rejectSecondProcess(connection)) return;
         var attempt = attempts.get(connection.type);
-        for (var older : channel(connection.type).connections()) {
+        for (var older : connections(connection.type)) {
             if (attempt == null || older != attempt.connection()) older.close("the peer has dialed again");
         }
         connection.accept();
@@ -218,6 +234,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         }
         var last = attempts.get(type);
         var url = targets.get(last == null ? 0 : (targets.indexOf(last.url()) + 1) % targets.size());
+        if (quickDials > 0 && workingUrl != null) url = workingUrl;
         var attempt = new Attempt(url, transport.dial(id, url, type));
         attempts.put(type, attempt);
         getContext().pipeToSelf(attempt.result(), (connection, error) -> new Dialed(type, attempt, error));
@@ -225,18 +242,21 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
 
     private void onDialFailed(ChannelType type, String error) {
         redial(type);
-        if (type == ChannelType.STREAM) stream.fallBackTo(pipeline);
-        channel(type).flush();
-        channel(type).drain(message -> reportUnsent(message, error));
+        hasFailed = true;
+        route();
+        channel(type).actor.tell(new PeerChannel.DialFailed(error));
     }
 
     private void add(PeerConnection connection) {
-        var channel = channel(connection.type);
-        connections().filter(other -> isOtherProcess(other, connection)).forEach(other -> {
-            other.close("another process has connected with this member ID");
-            remove(other);
-        });
-        if (channel == stream && stream.connections().isEmpty()) {
+        quickDials = 0;
+        List.copyOf(connections).stream()
+                .filter(other -> isOtherProcess(other, connection))
+                .forEach(other -> {
+                    other.close("another process has connected with this member ID");
+                    remove(other);
+                });
+        if (connection.type == ChannelType.STREAM
+                && connections(ChannelType.STREAM).isEmpty()) {
             getContext()
                     .getLog()
                     .atInfo()
@@ -244,31 +264,54 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
                     .log("established TCP streaming connection with remote peer");
             transport.onConnected(connection.remote);
         }
-        channel.add(connection);
+        connections.add(connection);
         var self = getContext().getSelf();
         connection.onClosed(() -> self.tell(new Closed(connection)));
-        stream.flush();
-        pipeline.flush();
+        route();
     }
 
     private void onClosed(PeerConnection connection) {
         remove(connection);
         var attempt = attempts.get(connection.type);
         if (attempt != null && attempt.connection() == connection) redial(connection.type);
+        var dial = new Dial(ChannelType.STREAM);
+        long now = peers.nanoTime();
+        if (!connections.isEmpty() || workingUrl == null || now - disconnectedNanos < REDIAL_DELAY.toNanos()) return;
+        disconnectedNanos = now;
+        quickDials = MAX_QUICK_DIALS;
+        if (!timers.isTimerActive(dial)) return; // an attempt is in progress
+        timers.cancel(dial);
+        onDial(dial.type());
     }
 
     private void remove(PeerConnection connection) {
-        if (!channel(connection.type).remove(connection)) return;
+        boolean wasUsed = connections(connection.type).indexOf(connection) == 0;
+        if (!connections.remove(connection)) return;
+        channel(connection.type).recordLoss(); // the peer may have sent on it
+        if (!wasUsed) return;
+        hasFailed = true;
+        route();
         peers.listener().onUnreachable(id);
-        if (connection.type != ChannelType.STREAM) return;
-        stream.fallBackTo(pipeline);
-        if (!stream.connections().isEmpty()) return;
+        if (connection.type != ChannelType.STREAM
+                || !connections(ChannelType.STREAM).isEmpty()) return;
         getContext()
                 .getLog()
                 .atWarn()
                 .addKeyValue("remote-peer-id", Long.toHexString(id))
                 .addKeyValue("error", connection.error())
                 .log("lost TCP streaming connection with remote peer");
+    }
+
+    private void route() {
+        var fallback = hasFailed ? Iterables.getFirst(connections, null) : null;
+        for (var type : List.of(ChannelType.STREAM, ChannelType.PIPELINE))
+            channel(type).actor.tell(new PeerChannel.Use(Iterables.getFirst(connections(type), fallback)));
+    }
+
+    private List<PeerConnection> connections(ChannelType type) {
+        return connections.stream()
+                .filter(connection -> connection.type == type)
+                .toList();
     }
 
     private void redial(ChannelType type) {
@@ -279,38 +322,19 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     public Behavior<Command> onSignal(Signal signal) {
         if (!(signal instanceof PreRestart)) return Behaviors.unhandled();
         abort("restarted");
-        connections().forEach(connection -> connection.close("restarted"));
+        connections.forEach(connection -> connection.close("restarted"));
+        stream.recordLoss();
         peers.listener().onUnreachable(id);
         return this;
     }
 
     private void abort(String reason) {
-        stream.drain(peers.listener()::onUnsent);
-        pipeline.drain(peers.listener()::onUnsent);
+
         attempts.values().forEach(attempt -> attempt.abort(reason));
-    }
-
-    private void reportUnsent(PeerMessage message, String reason) {
-        reportDropped(reason);
-        peers.listener().onUnsent(message);
-        long now = peers.nanoTime();
-        if (now - lostReportedNanos < LOST_REPORT_INTERVAL_NANOS) return;
-        lostReportedNanos = now;
-        peers.listener().onUnreachable(id);
-    }
-
-    private void reportDropped(String reason) {
-        peers.metrics().sendFailed(id);
-        var member = Long.toHexString(id);
-        peers.log().warn("to " + member, "dropped a message to member " + member + ": " + reason);
     }
 
     private PeerChannel channel(ChannelType type) {
         return type == ChannelType.STREAM ? stream : pipeline;
-    }
-
-    private Stream<PeerConnection> connections() {
-        return Stream.concat(stream.connections().stream(), pipeline.connections().stream());
     }
 
     private static boolean isOtherProcess(PeerConnection one, PeerConnection other) {

@@ -1,119 +1,175 @@
 package io.actd.actors.peer;
 
+import com.google.common.base.Ascii;
 import io.actd.actors.api.LogMemory;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.peer.PeerProto.ChannelType;
 import io.actd.protocol.peer.PeerProto.Envelope;
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.MailboxSelector;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded queue of messages to one peer, with the connections that can carry them: the one that this member dialed
- * and the one that it accepted. Messages use the older connection, so they stay in order while it is open. Confined to
- * its {@link Peer}.
+ * The Stream or the Pipeline to one peer: an actor that writes the messages in its bounded mailbox to the connection that the {@link Peer}
+ * has chosen. Without a connection they wait until the next dial attempt fails.
+ *
+ * <p>A full mailbox of Pekko drops a message silently. So {@link #send} admits only as many as fit, counts them until they are in the socket,
+ * and reports the others as unsent. On failure: restarted, with the same connection and the same waiting messages.
  */
 final class PeerChannel {
-    /** Messages up to this size are exempt from the byte limit, so that heartbeats get through. */
+    /** Messages up to this size are exempt from the byte limit, so that one large message does not displace them. */
     private static final long SMALL_BYTES = 4 << 10;
 
-    private record Queued(PeerMessage message, Envelope envelope) {}
+    /** Approximately what a message takes in memory besides its encoded bytes. */
+    private static final int OVERHEAD_BYTES = 256;
 
+    /** The room in the mailbox for the commands of the {@link Peer}, which runs on the same thread. */
+    private static final int RESERVED_COMMANDS = 1024;
+
+    /** Behind a large message, the Pipeline collects an append for each batch and for each round of heartbeats. */
+    private static final int PIPELINE_FACTOR = 64;
+
+    private static final long LOST_REPORT_INTERVAL_NANOS =
+            Duration.ofMillis(200).toNanos();
+
+    sealed interface Command extends DeadLetterSuppression {}
+
+    private record Send(PeerMessage message, Envelope envelope) implements Command {}
+
+    /** Writes to this connection from now on; null if there is none. */
+    record Use(@Nullable PeerConnection connection) implements Command {}
+
+    /** Reports the waiting messages as unsent. */
+    record DialFailed(String error) implements Command {}
+
+    /** Stops the actor. Earlier messages are written first. */
+    record Stop(ActorRef<Done> replyTo) implements Command {}
+
+    final ActorRef<Command> actor;
+    private final long peer;
+    private final PeerContext context;
+    private final int maxSmallMessages;
     private final int maxMessages;
-    private final PeerMetrics metrics;
     private final MemoryBudgets.Share memory;
-    private final List<PeerConnection> connections = new ArrayList<>();
-    private final Queue<Queued> waiting = new ArrayDeque<>();
 
-    // Messages that wait here or in Netty. The event loop decrements these.
+    // The messages in the mailbox, in the queue and in Netty.
     private final AtomicInteger heldMessages = new AtomicInteger();
     private final AtomicLong heldBytes = new AtomicLong();
 
-    /** The channel whose connection is used while this one has none. */
-    private @Nullable PeerChannel fallback;
+    private volatile long lostNanos;
+    private volatile long lostReportedNanos;
 
-    PeerChannel(int maxMessages, PeerContext context) {
+    // Confined to the actor.
+    private final Queue<Send> waiting = new ArrayDeque<>();
+    private @Nullable PeerConnection connection;
 
-        this.maxMessages = maxMessages;
-        this.metrics = context.metrics();
+    PeerChannel(long peer, ChannelType type, int streamMessages, PeerContext context, TcpTransport transport) {
+        this.peer = peer;
+        this.context = context;
+        this.maxSmallMessages = streamMessages;
+        this.maxMessages = type == ChannelType.STREAM ? streamMessages : PIPELINE_FACTOR * streamMessages;
         this.memory = context.environment().memory().of(LogMemory.UNSENT);
-    }
-
-    /** Oldest first; may contain closed ones. */
-    List<PeerConnection> connections() {
-        return List.copyOf(connections);
-    }
-
-    void add(PeerConnection connection) {
-        connections.add(connection);
-    }
-
-    /** Returns whether it was the oldest, so that messages may have been lost with it. */
-    boolean remove(PeerConnection connection) {
-        boolean oldest = connections.indexOf(connection) == 0;
-        connections.remove(connection);
-        return oldest;
-    }
-
-    void fallBackTo(PeerChannel other) {
-        fallback = other;
-    }
-
-    /** The connection for the next message; null if it has to wait. */
-    @Nullable
-    PeerConnection route() {
-        for (var connection : connections) if (connection.isOpen()) return connection;
-        return fallback == null ? null : fallback.route();
+        this.lostNanos = context.nanoTime();
+        this.lostReportedNanos = lostNanos - LOST_REPORT_INTERVAL_NANOS;
+        this.actor = transport.spawn(
+                Behaviors.receiveMessage(this::onMessage),
+                Ascii.toLowerCase(type.name()),
+                MailboxSelector.bounded(maxMessages + RESERVED_COMMANDS));
     }
 
     /**
-     * Sends the message, or queues it until there is a connection. Returns false if the channel is full. A peer that
-     * does not read may fill half of the memory budget for all peers; a message of any size is accepted if the queue is
-     * almost empty.
+     * Queues the message, or reports it as unsent. A peer that does not read may fill half of the memory budget for all peers. A message of
+     * any size is accepted if the channel is almost empty. Thread-safe.
      */
-    boolean offer(PeerMessage message, Envelope envelope) {
-        int bytes = envelope.getSerializedSize();
-        long held = heldBytes.get();
-        boolean fits = bytes <= SMALL_BYTES || held <= SMALL_BYTES || held + bytes <= memory.limitBytes() / 2;
-        if (!fits || heldMessages.get() >= maxMessages) return false;
-        heldMessages.incrementAndGet();
-        heldBytes.addAndGet(bytes);
+    void send(PeerMessage message) {
+        var send = new Send(message, MessageCodec.encode(message));
+        int bytes = send.envelope().getSerializedSize();
+        if (bytes > FrameDecoder.MAX_MESSAGE_BYTES) {
+            reportDropped("it is longer than " + FrameDecoder.MAX_MESSAGE_BYTES + " bytes");
+            return;
+        }
+        int count = heldMessages.getAndIncrement();
+        long held = heldBytes.getAndAdd(bytes + OVERHEAD_BYTES);
         memory.acquire(bytes);
-        waiting.add(new Queued(message, envelope));
-        flush();
-        return true;
+        boolean fits = (bytes <= SMALL_BYTES && count < maxSmallMessages)
+                || held <= SMALL_BYTES
+                || held + bytes <= memory.limitBytes() / 2;
+        if (fits && count < maxMessages) actor.tell(send);
+        else reportUnsent(send, "the sending buffer is full");
     }
 
-    /** Writes the waiting messages if there is a connection. */
-    void flush() {
-        var connection = route();
-        while (connection != null && !waiting.isEmpty()) {
-            var next = waiting.remove();
-            long to = next.message().to();
-            int bytes = next.envelope().getSerializedSize();
-            connection.write(next.envelope()).addListener(written -> {
-                release(bytes);
-                if (written.isSuccess()) metrics.sent(to, bytes);
-                else metrics.sendFailed(to);
-            });
-        }
+    /** Records that messages may have been lost, in either direction. Thread-safe. */
+    void recordLoss() {
+        lostNanos = context.nanoTime();
     }
 
-    /** Removes the waiting messages, which never left this process. */
-    void drain(Consumer<PeerMessage> unsent) {
-        for (var next = waiting.poll(); next != null; next = waiting.poll()) {
-            release(next.envelope().getSerializedSize());
-            unsent.accept(next.message());
+    /** See {@link PeerTransport#mayHaveLost}. */
+    boolean mayHaveLost(long sinceNanos) {
+        return lostNanos - sinceNanos >= 0;
+    }
+
+    private Behavior<Command> onMessage(Command command) {
+        switch (command) {
+            case Send send -> waiting.add(send);
+            case Use use -> connection = use.connection();
+            case DialFailed(var error) -> drain(error);
+            case Stop(var replyTo) -> {
+                drain("the channel is closed");
+                replyTo.tell(Done.getInstance());
+                return Behaviors.stopped();
+            }
         }
+        while (connection != null && connection.isOpen() && !waiting.isEmpty())
+            write(connection, waiting.remove().envelope());
+        return Behaviors.same();
+    }
+
+    private void write(PeerConnection to, Envelope envelope) {
+        int bytes = envelope.getSerializedSize();
+        to.write(envelope).addListener(written -> {
+            release(bytes);
+            if (written.isSuccess()) context.metrics().sent(peer, bytes);
+            else countLoss();
+        });
+    }
+
+    private void drain(String reason) {
+        while (!waiting.isEmpty()) reportUnsent(waiting.remove(), reason);
+    }
+
+    private void reportUnsent(Send send, String reason) {
+        release(send.envelope().getSerializedSize());
+        reportDropped(reason);
+        context.listener().onUnsent(send.message());
+        long now = context.nanoTime();
+        if (now - lostReportedNanos < LOST_REPORT_INTERVAL_NANOS) return;
+        lostReportedNanos = now;
+        context.listener().onUnreachable(peer);
+    }
+
+    private void reportDropped(String reason) {
+        countLoss();
+        var member = Long.toHexString(peer);
+        context.log().warn("to " + member, "dropped a message to member " + member + ": " + reason);
+    }
+
+    private void countLoss() {
+        recordLoss();
+        context.metrics().sendFailed(peer);
     }
 
     private void release(int bytes) {
         heldMessages.decrementAndGet();
-        heldBytes.addAndGet(-bytes);
+        heldBytes.addAndGet(-bytes - OVERHEAD_BYTES);
         memory.release(bytes);
     }
 }

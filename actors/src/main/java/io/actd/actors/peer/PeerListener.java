@@ -16,6 +16,9 @@ public interface PeerListener {
      */
     void onUnreachable(long peer);
 
+    /** Called when the process of this peer has closed all connections, and its address has stopped accepting new ones. */
+    default void onDown(long peer) {}
+
     /**
      * Called for a message that never left the process. Messages that were in a socket when it broke are not reported.
      */

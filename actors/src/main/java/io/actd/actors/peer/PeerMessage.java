@@ -6,6 +6,7 @@ import com.google.protobuf.MessageLite;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.peer.PeerProto;
+import io.actd.protocol.peer.PeerProto.MemberReport;
 import io.actd.raft.Message;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
@@ -18,6 +19,17 @@ public sealed interface PeerMessage {
     long from();
 
     long to();
+
+    /** Returns whether the message travels on the Pipeline channel, as all do that may be large. The Stream channel carries the others. */
+    default boolean usesPipeline() {
+        return switch (this) {
+            case Raft(var message) ->
+                message instanceof Message.AppendEntries || message instanceof Message.ForwardedProposal;
+            case QueryResponse response -> response.body() instanceof MemberReport;
+            default ->
+                this instanceof RepeatedProposal || this instanceof SnapshotChunk || this instanceof RecordResponse;
+        };
+    }
 
     /** A message of the Raft core. */
     record Raft(Message message) implements PeerMessage {
@@ -109,8 +121,15 @@ public sealed interface PeerMessage {
      * @param version the sender's server version; null if not reported
      * @param peerUrls the sender's peer URLs; empty if not reported
      * @param revisions the revision of the sender's store after some recent entries, by their index; sent only to the leader
+     * @param health null if not reported
      */
-    record Alive(long from, long to, @Nullable ServerVersion version, List<String> peerUrls, Map<Long, Long> revisions)
+    record Alive(
+            long from,
+            long to,
+            @Nullable ServerVersion version,
+            List<String> peerUrls,
+            Map<Long, Long> revisions,
+            PeerProto.@Nullable Health health)
             implements PeerMessage {
         public Alive {
             revisions = ImmutableSortedMap.copyOf(revisions);

@@ -8,10 +8,19 @@ import java.util.Collection;
  */
 public interface PeerTransport {
     /**
-     * Sends without waiting. The message may be dropped, which is counted. Chunks of a snapshot use the Pipeline
-     * channel and all other messages the Stream channel, so that a snapshot does not delay a heartbeat.
+     * Sends without waiting. The message may be dropped, which is counted. See {@link PeerMessage#usesPipeline} for its channel.
      */
     void send(PeerMessage message);
+
+    /**
+     * Returns false if everything that was exchanged with this peer since that time has arrived, or is still on its way over a live
+     * connection. Sending it again would then only make a slow link slower.
+     *
+     * @param sinceNanos on the member's clock
+     */
+    default boolean mayHaveLost(long peer, long sinceNanos) {
+        return true;
+    }
 
     /**
      * Replaces the known members and their addresses. Messages to any other member are dropped. Called at start and

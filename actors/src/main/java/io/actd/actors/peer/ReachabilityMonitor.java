@@ -265,6 +265,5 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
                         "member {} is {} in Pekko Cluster",
                         Long.toHexString(peer),
                         reachable ? "reachable" : "unreachable");
-        if (!reachable) listener.onUnreachable(peer);
     }
 }

@@ -7,7 +7,10 @@ import io.actd.protocol.peer.PeerProto.HandshakeRequest;
 import io.actd.protocol.peer.PeerProto.HandshakeRequest.OpenChannel;
 import io.actd.protocol.peer.PeerProto.HandshakeResponse;
 import io.actd.protocol.peer.PeerProto.Hello;
+import io.actd.raft.Message;
+import io.actd.raft.Payload;
 import io.netty.channel.Channel;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -16,13 +19,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
 
 /**
- * Keeps a {@link Peer} actor for each peer, by member ID, and passes it messages and accepted connections. Thread-safe.
+ * Keeps a {@link Peer} actor and two {@link PeerChannel}s for each peer, by member ID, and passes them messages and accepted connections. Thread-safe.
  *
  * <p>A connection from an unknown member ID is read, because that member may have joined while this one was down.
  * Nothing is sent to it until it is {@linkplain #introduce introduced}.
@@ -34,12 +39,18 @@ final class TcpTransport implements PeerTransport {
     /** Connections from unknown member IDs, two for each of 32 members; a further one closes the oldest. */
     static final int MAX_UNKNOWN = 64;
 
+    private record Actors(ActorRef<Peer.Command> peer, PeerChannel stream, PeerChannel pipeline) {
+        void tell(Peer.Command command) {
+            peer.tell(command);
+        }
+    }
+
     private final PeerContext context;
     private final ActorSystem<?> system;
     private final Dialer dialer;
     private final ActorRef<ReachabilityMonitor.Command> reachabilityMonitor;
     /** Modified under the lock on {@code this}, like all fields below. */
-    private final Map<Long, ActorRef<Peer.Command>> peers = new ConcurrentHashMap<>();
+    private final Map<Long, Actors> peers = new ConcurrentHashMap<>();
 
     private final Set<PeerConnection> accepted = new LinkedHashSet<>();
     private volatile Hello hello;
@@ -75,7 +86,31 @@ final class TcpTransport implements PeerTransport {
     public void send(PeerMessage message) {
         var peer = peers.get(message.to());
         if (peer == null) context.metrics().sendFailed(message.to());
-        else peer.tell(new Peer.Send(message));
+        else if (message.usesPipeline()) split(message).forEach(peer.pipeline()::send);
+        else peer.stream().send(message);
+    }
+
+    /** Splits a long batch of forwarded proposals; the leader accepts or rejects each proposal separately. */
+    static List<PeerMessage> split(PeerMessage message) {
+        if (!(message instanceof PeerMessage.Raft(Message.ForwardedProposal batch))
+                || PeerMessage.RepeatedProposal.fitsOneMessage(batch.payloads())) {
+            return List.of(message);
+        }
+        List<Payload> all = batch.payloads();
+        var parts = new ArrayList<PeerMessage>();
+        for (var half : List.of(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size()))) {
+            parts.addAll(split(new PeerMessage.Raft(
+                    new Message.ForwardedProposal(batch.from(), batch.to(), batch.term(), batch.type(), half))));
+        }
+        return parts;
+    }
+
+    @Override
+    public boolean mayHaveLost(long memberId, long sinceNanos) {
+        var peer = peers.get(memberId);
+        return peer == null
+                || peer.stream().mayHaveLost(sinceNanos)
+                || peer.pipeline().mayHaveLost(sinceNanos);
     }
 
     @Override
@@ -111,25 +146,42 @@ final class TcpTransport implements PeerTransport {
         reachabilityMonitor.tell(new ReachabilityMonitor.LeaderChanged(memberId));
     }
 
-    /** A system actor, so that it outlives the member's actors and sends their last messages. */
+    /** Spawns a system actor, so that it outlives the member's actors and sends their last messages. */
+    <T> ActorRef<T> spawn(Behavior<T> behavior, String name, Props props) {
+        var actor = system.systemActorOf(
+                Supervision.restartOnFailure(behavior, context.environment().failpoints()),
+                name + "-" + ++spawned,
+                props.withDispatcherFromConfig("actd.raft-dispatcher"));
+        context.listener().onActorStarted(actor);
+        return actor;
+    }
+
     private void spawn(PeerAddress member) {
         long id = member.memberId();
         if (stopped || id == hello.getMemberId()) return;
-        var behavior = Peer.create(id, PeerUrl.parseAll(member.peerUrls()), context, this);
-        var peer = system.systemActorOf(
-                Supervision.restartOnFailure(behavior, context.environment().failpoints()),
-                "peer-" + ++spawned,
-                DispatcherSelector.fromConfig("actd.raft-dispatcher"));
-        peers.put(id, peer);
-        context.listener().onActorStarted(peer);
+        int messages = system.settings().config().getInt("actd.peer.stream-queue-size");
+        var stream = new PeerChannel(id, ChannelType.STREAM, messages, context, this);
+        var pipeline = new PeerChannel(id, ChannelType.PIPELINE, messages, context, this);
+        var peer = spawn(
+                Peer.create(id, PeerUrl.parseAll(member.peerUrls()), stream, pipeline, context, this),
+                "peer",
+                Props.empty());
+        peers.put(id, new Actors(peer, stream, pipeline));
         for (var connection : accepted)
             if (connection.remote.getMemberId() == id) peer.tell(new Peer.Accepted(connection));
     }
 
     private CompletableFuture<Done> stop(long id) {
-        var peer = peers.remove(id);
-        context.listener().onActorStopping(peer);
-        return Ask.ask(peer, Peer.Stop::new, PeerIo.HANDSHAKE_TIMEOUT, system.scheduler());
+        var actors = peers.remove(id);
+        return CompletableFuture.allOf(
+                        stop(actors.stream().actor, PeerChannel.Stop::new),
+                        stop(actors.pipeline().actor, PeerChannel.Stop::new))
+                .thenCompose(written -> stop(actors.peer(), Peer.Stop::new));
+    }
+
+    private <T> CompletableFuture<Done> stop(ActorRef<T> actor, Function<ActorRef<Done>, T> request) {
+        context.listener().onActorStopping(actor);
+        return Ask.ask(actor, request::apply, PeerIo.HANDSHAKE_TIMEOUT, system.scheduler());
     }
 
     /** Completes when the messages sent so far have been handed to the event loop. Later ones are dropped. */

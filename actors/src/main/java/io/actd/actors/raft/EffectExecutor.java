@@ -1,9 +1,7 @@
 package io.actd.actors.raft;
 
-import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
-import io.actd.actors.api.TransferReason;
 import io.actd.actors.applier.Applier;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.wal.WalReader;
@@ -15,7 +13,6 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.slf4j.Logger;
 
 /**
  * Executes the effects of the Raft core that need no state of a role, by handing each to the actor or queue that is responsible for it.
@@ -28,7 +25,6 @@ final class EffectExecutor {
     private final ActorRef<Applier.Command> applier;
     private final ActorRef<Event.LogRead> walReadAdapter;
     final SnapshotInstaller installer;
-    private final Logger log;
 
     EffectExecutor(
             ActorContext<RaftNode.Command> context,
@@ -40,7 +36,7 @@ final class EffectExecutor {
         this.requests = requests;
         this.wal = wal;
         this.applier = applier;
-        this.log = context.getLog();
+
         var openAdapter = context.messageAdapter(SnapshotReceiver.OpenResponse.class, RaftNode.FromReceiver::new);
         this.installer =
                 new SnapshotInstaller(dependencies.receiver(), openAdapter, applier, wal, dependencies.metrics());
@@ -60,10 +56,7 @@ final class EffectExecutor {
             case Effect.Appended appended -> {}
             // The behaviors read the new role from the status, which is already published.
             case Effect.RoleChanged changed -> {}
-            case Effect.DiskStalled stalled -> {
-                dependencies.listener().onEvent(new MemberEvent.TransferStarted(TransferReason.STALLED_DISK));
-                logDiskStall(stalled.to());
-            }
+
             case Effect.TransferEnded ended -> requests.transfers.complete(ended.to(), ended.completed());
             case Effect.ReadLog read -> dependencies.walReader().tell(new WalReader.Read(read, walReadAdapter));
             case Effect.SendSnapshot send -> {} // the leader has stepped down in the same step
@@ -92,12 +85,5 @@ final class EffectExecutor {
         }
         dependencies.applier().readExecutor().runAll(runnable);
         applier.tell(new Applier.ReadAt(ready.readIndex(), waiting));
-    }
-
-    private void logDiskStall(long transferee) {
-        log.atWarn()
-                .addKeyValue("local-member-id", Long.toHexString(dependencies.memberId()))
-                .addKeyValue("transferee-member-id", Long.toHexString(transferee))
-                .log("leader disk is stalled; transferring leadership");
     }
 }

@@ -46,7 +46,7 @@ final class FollowerBehavior extends RoleBehavior {
     }
 
     private void onTick() {
-        if (driver.tick()) forwarded.tick(driver.status(), driver.nanoTime());
+        if (driver.tick()) forwarded.tick(driver.status(), driver.nanoTime(), driver.dependencies.peers()::mayHaveLost);
     }
 
     @Override

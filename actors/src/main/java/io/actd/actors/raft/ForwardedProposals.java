@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
  * ({@link ProposalDeduplicator}).
  *
  * <p>The leader appends batches in the order in which they were sent, so a batch is lost if a later one completes
- * first. It is presumed lost if no batch has completed for a second while it waited.
+ * first. It is presumed lost if no batch has completed for a second while it waited, and the transport may have lost it.
  *
  * <p>Holds only request ids; the commands are in {@link PendingResponses}, which bounds them.
  */
@@ -85,8 +86,8 @@ final class ForwardedProposals {
         return commands;
     }
 
-    /** Resends lost batches. */
-    void tick(RaftStatus status, long nowNanos) {
+    /** Resends lost batches. The predicate is {@link io.actd.actors.peer.PeerTransport#mayHaveLost}. */
+    void tick(RaftStatus status, long nowNanos, BiPredicate<Long, Long> mayHaveLost) {
         boolean laterCompleted = false;
         var lost = new ArrayList<Batch>();
         for (var newestFirst = batches.descendingIterator(); newestFirst.hasNext(); ) {
@@ -99,7 +100,9 @@ final class ForwardedProposals {
             }
             boolean overdue = nowNanos - batch.sentNanos >= RESEND_AFTER_NANOS;
             boolean stalled = nowNanos - lastCompletionNanos >= RESEND_AFTER_NANOS;
-            if (laterCompleted ? overdue || !batch.resent : overdue && stalled) lost.add(batch);
+            if (laterCompleted && !batch.resent) lost.add(batch);
+            else if (overdue && (laterCompleted || stalled) && mayHaveLost.test(batch.to, batch.sentNanos))
+                lost.add(batch);
         }
         for (var batch : lost.reversed()) resend(batch, nowNanos);
     }

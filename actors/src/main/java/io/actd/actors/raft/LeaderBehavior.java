@@ -53,6 +53,7 @@ final class LeaderBehavior extends RoleBehavior {
             case RaftNode.FromApplier(Applier.AppliedTo applied) -> onApplied(applied);
             case RaftNode.SnapshotAcknowledged(var ack) -> senders.onAck(ack);
             case RaftNode.FromSender(var finished) -> onSnapshotSent(finished);
+            case RaftNode.SuccessorsRanked(var voters) -> driver.feed(new Event.SuccessorsRanked(voters));
             case RaftNode.FromWalReader read -> driver.feed(read.read());
             case RaftNode.CommitNotificationDue due -> notifier.sendDue();
             case RaftNode.Tick tick -> onTick();

@@ -39,7 +39,7 @@ final class RaftDriver {
     private final ClientRequests requests;
     private final StatusPublisher publisher;
     private final LogCompactor compactor;
-    private final LivenessAnnouncer announcer;
+
     private final InitialTickAdvance tickAdvance;
     private final TickCoalescer tickCoalescer;
 
@@ -60,13 +60,13 @@ final class RaftDriver {
         this.context = context;
         this.dependencies = dependencies;
         this.applier = applier;
-        this.wal = new WalQueue(walWriter);
+        this.wal = new WalQueue(walWriter, dependencies.walTimer());
         this.requests = new ClientRequests(dependencies);
         this.effects = new EffectExecutor(context, dependencies, requests, wal, applier);
         this.publisher = new StatusPublisher(dependencies.memberId(), dependencies.onStatus(), log);
         this.compactor = new LogCompactor(config, wal, environment.memory().of(LogMemory.ENTRIES), log);
         this.transferIds = SnapshotSenders.newTransferIds(environment.clock());
-        this.announcer = new LivenessAnnouncer(dependencies);
+
         this.tickAdvance = InitialTickAdvance.of(dependencies, log);
         this.tickCoalescer = new TickCoalescer(environment.clock(), config.heartbeat());
         this.role = new FollowerBehavior(context, this);
@@ -110,6 +110,7 @@ final class RaftDriver {
             case RaftNode.Read read -> batcher().add(read);
             case RaftNode.ProposalsRejected rejected -> requests.onRejectedByLeader(rejected.rejection());
             case RaftNode.PeerUnreachable unreachable -> feed(new Event.PeerUnreachable(unreachable.peer()));
+            case RaftNode.PeerDown(long peer) -> onPeerDown(peer);
             case RaftNode.PeerLeft left -> requests.transfers.complete(left.peer(), false);
             case RaftNode.SubmitBatch submit -> submitBatch();
             case RaftNode.ProposeInTerm propose -> onProposeInTerm(propose);
@@ -194,6 +195,12 @@ final class RaftDriver {
         if (message instanceof Message.RequestVote vote && !vote.preVote())
             onCampaign(vote.term(), vote.leadershipTransfer());
         feed(new Event.Receive(message));
+    }
+
+    private void onPeerDown(long peer) {
+        if (peer != status().leader()) return;
+        dependencies.listener().onEvent(new MemberEvent.LeaderDown());
+        feed(new Event.PeerDown(peer));
     }
 
     private void onCampaign(long term, boolean isTransfer) {
@@ -292,7 +299,7 @@ final class RaftDriver {
         batcher().tick();
         int ticks = 1 + tickAdvance.ticksToSkip(status(), raft().membership());
         for (int i = 0; i < ticks; i++) feed(new Event.Tick());
-        announcer.tick(status(), raft().membership());
+
         submitNextConfChange();
         requests.expire(status(), raft().membership());
         return true;

@@ -13,6 +13,7 @@ import io.actd.actors.wal.WalWriter;
 import io.actd.raft.Event;
 import io.actd.raft.Message;
 import io.actd.statemachine.CommandPayload;
+import java.util.List;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -69,6 +70,9 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
     /** A message to that peer was lost, or the peer is unreachable. */
     public record PeerUnreachable(long peer) implements Shared {}
 
+    /** The process of that peer is gone. */
+    public record PeerDown(long peer) implements Shared {}
+
     /** Proposals that a peer forwarded before and presumes lost. */
     public record ProposalResent(Message.ForwardedProposal proposal) implements ForLeader {}
 
@@ -92,6 +96,9 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
 
     /** A peer has acknowledged snapshot chunks. */
     public record SnapshotAcknowledged(SnapshotAck ack) implements ForLeader {}
+
+    /** See {@link Event.SuccessorsRanked}. */
+    public record SuccessorsRanked(List<Long> voters) implements ForLeader {}
 
     record FromSender(SnapshotSender.Finished finished) implements ForLeader {}
 

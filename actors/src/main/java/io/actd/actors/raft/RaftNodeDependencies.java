@@ -2,6 +2,7 @@ package io.actd.actors.raft;
 
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.OperationTimer;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.RaftStatus;
@@ -38,6 +39,7 @@ public record RaftNodeDependencies(
         SnapshotDependencies snapshots,
         ActorRef<SnapshotReceiver.Command> receiver,
         ActorRef<WalReader.Read> walReader,
+        OperationTimer walTimer,
         Consumer<RaftStatus> onStatus,
         Runnable onMembershipChange) {
 

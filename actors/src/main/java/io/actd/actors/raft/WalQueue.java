@@ -1,5 +1,6 @@
 package io.actd.actors.raft;
 
+import io.actd.actors.api.OperationTimer;
 import io.actd.actors.wal.WalWriter;
 import io.actd.persistence.wal.WalBatch;
 import io.actd.raft.Effect;
@@ -72,6 +73,7 @@ final class WalQueue {
     }
 
     private final ActorRef<WalWriter.Append> writer;
+    private final OperationTimer timer;
     /** Batches to write separately, before the open one. */
     private final Deque<BatchBuilder> sealed = new ArrayDeque<>();
 
@@ -88,8 +90,9 @@ final class WalQueue {
     /** Bytes of the entries added since the last snapshot record. */
     private long bytesSinceSnapshot;
 
-    WalQueue(ActorRef<WalWriter.Append> writer) {
+    WalQueue(ActorRef<WalWriter.Append> writer, OperationTimer timer) {
         this.writer = writer;
+        this.timer = timer;
     }
 
     /** Initializes the queue with the state recovered from the WAL. */
@@ -177,6 +180,7 @@ final class WalQueue {
             open = new BatchBuilder(next.entries.size());
         }
         inFlight = next.inFlight();
+        timer.start();
         writer.tell(new WalWriter.Append(next.batch(), ++batchId));
     }
 
@@ -184,6 +188,7 @@ final class WalQueue {
     InFlightBatch onPersisted(long persistedBatchId) {
         var done = inFlight;
         Invariant.check(done != null && persistedBatchId == batchId, "one-batch-in-flight", persistedBatchId, batchId);
+        timer.stop();
         inFlight = null;
         writeNext();
         return Objects.requireNonNull(done);

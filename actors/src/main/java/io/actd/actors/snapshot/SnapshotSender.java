@@ -26,7 +26,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  *
  * <p>Senders: {@link SnapshotSenders} forwards the receiver's acknowledgements. Bounds: one window of chunks is in
  * flight and buffered for resending, and the {@link SnapshotPacer} limits the rate. As in TCP's slow start, the window
- * begins with one chunk, grows with each acknowledged one, and begins again after a timeout. Failures: if the transfer fails or the
+ * begins with one chunk, grows with each acknowledged one, and begins again after a loss. It shrinks while chunks take long, because
+ * entries wait behind them. Failures: if the transfer fails or the
  * receiver times out, it is reported as undelivered, and the Raft core retries after the peer's next heartbeat
  * response. Runs on the blocking dispatcher.
  */
@@ -67,6 +68,9 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     private final SnapshotPacer pacer;
     private final ProgressReporter progress;
     private final Deque<SnapshotChunk> inFlight = new ArrayDeque<>();
+
+    /** When each chunk in flight was sent. */
+    private final Deque<Long> sentNanos = new ArrayDeque<>();
 
     /** The chunks that have timed out and wait to be sent again. They follow those in flight. */
     private final Deque<SnapshotChunk> lost = new ArrayDeque<>();
@@ -187,6 +191,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     private void send(SnapshotChunk chunk) {
         inFlight.add(chunk);
         lastSendNanos = now();
+        sentNanos.add(lastSendNanos);
         source.peers().send(chunk);
     }
 
@@ -205,7 +210,10 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         for (var chunks : List.of(inFlight, lost)) {
             while (!chunks.isEmpty() && chunks.getFirst().seq() < ack.nextSeq()) {
                 chunks.removeFirst();
-                windowChunks = Math.min(windowChunks + 1, maxWindowChunks);
+                var sent = sentNanos.poll();
+                boolean slow = sent != null
+                        && lastAckNanos - sent > settings.resendAfter().toNanos();
+                windowChunks = Math.min(Math.max(2, windowChunks + (slow ? -1 : 1)), maxWindowChunks);
             }
         }
         return fillWindow();
@@ -216,6 +224,8 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         if (now - lastAckNanos > settings.idleTimeout().toNanos()) return fail("timed out waiting for acknowledgement");
         if (now - Math.max(lastSendNanos, lastAckNanos)
                 <= settings.resendAfter().toNanos()) return this;
+        if (!sentNanos.isEmpty() && !source.peers().mayHaveLost(peer, sentNanos.getFirst())) return this;
+        sentNanos.clear();
         // The receiver may only be busy, and would have to queue every window that is sent again.
         windowChunks = 1;
         while (!inFlight.isEmpty()) lost.addFirst(inFlight.removeLast());

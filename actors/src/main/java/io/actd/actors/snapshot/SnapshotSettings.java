@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param chunkBytes size of a chunk, at least 64
  * @param windowChunks limit on unacknowledged chunks; a member with a small heap uses fewer
- * @param resendAfter time without an acknowledgement after which chunks are resent
+ * @param resendAfter time without an acknowledgement after which chunks are resent, if the transport may have lost them
  * @param idleTimeout time without a message after which either side interrupts the transfer
  */
 public record SnapshotSettings(int chunkBytes, int windowChunks, Duration resendAfter, Duration idleTimeout) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.OperationTimer;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
@@ -102,6 +103,7 @@ class SnapshotInstallTest {
                         lessor.ref(),
                         flusher,
                         Duration.ofMillis(100),
+                        new OperationTimer(Clock.system()),
                         environment,
                         MemberMetrics.NONE,
                         event -> {},

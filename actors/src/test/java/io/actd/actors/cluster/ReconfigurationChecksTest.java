@@ -117,15 +117,4 @@ class ReconfigurationChecksTest {
         voters(2, 3);
         assertNull(checks.check(new MemberChange.Promote(4), members));
     }
-
-    @Test
-    void severalPeers_longestConnectedIsTransferee() { // spec OP-62
-        connectedForLong(2);
-        connections.recordMessage(2);
-        connections.recordMessage(3);
-        assertEquals(2, connections.longestConnected(java.util.Set.of(2L, 3L)).getAsLong());
-        clock.advance(Duration.ofSeconds(3));
-        assertEquals(
-                true, connections.longestConnected(java.util.Set.of(2L, 3L)).isEmpty());
-    }
 }

@@ -132,6 +132,7 @@ public final class MemberConfigBuilder {
                 heartbeat,
                 electionTimeout,
                 preVote,
+                /* avoidsSlowMembers= */ false,
                 initialTickAdvance,
                 snapshotCount,
                 catchupEntries,

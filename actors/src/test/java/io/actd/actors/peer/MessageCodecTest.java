@@ -107,8 +107,8 @@ class MessageCodecTest {
                 .map(size -> Payload.of(new byte[size]))
                 .toList();
         var received = new ArrayList<Payload>();
-        for (var part :
-                Peer.split(new PeerMessage.Raft(new Message.ForwardedProposal(1, 2, 7, Entry.Type.NORMAL, payloads)))) {
+        for (var part : TcpTransport.split(
+                new PeerMessage.Raft(new Message.ForwardedProposal(1, 2, 7, Entry.Type.NORMAL, payloads)))) {
             var some = ((Message.ForwardedProposal) ((PeerMessage.Raft) part).message()).payloads();
             assertTrue(some.size() == 1
                     || MessageCodec.encode(part).getSerializedSize() <= PeerMessage.MAX_FORWARDED_BYTES);

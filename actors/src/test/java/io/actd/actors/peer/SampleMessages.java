@@ -114,13 +114,14 @@ final class SampleMessages {
                                 .build()),
                 new PeerMessage.RepeatedProposal(
                         new Message.ForwardedProposal(1, 2, 7, Entry.Type.NORMAL, List.of(payload("put a")))),
-                new PeerMessage.Alive(1, 2, null, List.of(), Map.of()),
+                new PeerMessage.Alive(1, 2, null, List.of(), Map.of(), null),
                 new PeerMessage.Alive(
                         1,
                         2,
                         new ServerVersion(3, 6),
                         List.of("http://10.0.0.1:2380", "http://[::1]:2380"),
-                        Map.of(8L, 5L)),
+                        Map.of(8L, 5L),
+                        PeerProto.Health.newBuilder().setCpuMillis(7).build()),
                 new LeaderRequest(
                         1, 2, 8, LeaseKeepAliveRequest.newBuilder().setID(5).build()),
                 new LeaderRequest(1, 2, 8, LeaseTimeToLiveRequest.getDefaultInstance()),

@@ -62,6 +62,7 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
     final BlockingQueue<PeerMessage> inbox = new LinkedBlockingQueue<>();
     final BlockingQueue<PeerMessage> unsent = new LinkedBlockingQueue<>();
     final BlockingQueue<Long> lost = new LinkedBlockingQueue<>();
+    final BlockingQueue<Long> down = new LinkedBlockingQueue<>();
     final BlockingQueue<List<String>> otherIncarnations = new LinkedBlockingQueue<>();
     final Map<Long, AtomicLong> sendFailures = new ConcurrentHashMap<>();
     final Map<Long, AtomicLong> receiveFailures = new ConcurrentHashMap<>();
@@ -205,6 +206,11 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
     @Override
     public void onUnreachable(long peer) {
         lost.add(peer);
+    }
+
+    @Override
+    public void onDown(long peer) {
+        down.add(peer);
     }
 
     @Override

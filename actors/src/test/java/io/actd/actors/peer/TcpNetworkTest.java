@@ -4,9 +4,11 @@ import static io.actd.actors.peer.SampleMessages.heartbeat;
 import static io.actd.actors.peer.TcpMember.count;
 import static io.actd.actors.peer.TcpMember.freeUrl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.actd.persistence.environment.Clock;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TcpProxy;
@@ -15,6 +17,7 @@ import java.net.NetworkInterface;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -62,12 +65,12 @@ class TcpNetworkTest {
         TcpMember.introduceAll(one, two);
         one.awaitChannelsTo(two);
         var sent = new ArrayList<>(List.of(SampleMessages.hugeAppend(4 << 20)));
-        SampleMessages.all()
-                .filter(message -> !(message instanceof PeerMessage.SnapshotChunk
-                        || message instanceof PeerMessage.RecordResponse))
-                .forEach(sent::add);
+        SampleMessages.all().forEach(sent::add);
         sent.forEach(one.transport::send);
-        for (var message : sent) assertEquals(message, two.receive());
+        var received = new ArrayList<PeerMessage>();
+        while (received.size() < sent.size()) received.add(two.receive());
+        for (var list : List.of(sent, received)) list.sort(Comparator.comparing(PeerMessage::usesPipeline));
+        assertEquals(sent, received);
         one.await(() -> one.toPeers.usedBytes() == 0);
 
         one.transport.send(new PeerMessage.Leaving(1, 2, PeerProto.Leaving.getDefaultInstance()));
@@ -82,6 +85,24 @@ class TcpNetworkTest {
         proxy.disconnect();
         one.await(() -> one.lost.contains(2L));
         assertBothDirections(one, two);
+    }
+
+    @Test
+    void connectionsAreReset_messagesMayBeLostButThePeerIsNotDown() throws Exception {
+        var proxy = connectThroughProxy();
+        long before = Clock.system().nanoTime();
+        assertFalse(one.transport.mayHaveLost(2, before));
+        proxy.disconnect();
+        one.await(() -> one.transport.mayHaveLost(2, before));
+        assertBothDirections(one, two);
+        assertTrue(one.down.isEmpty() && two.down.isEmpty());
+    }
+
+    @Test
+    void processBehindAProxyEnds_isReportedDown() throws Exception {
+        connectThroughProxy();
+        two.close();
+        one.await(() -> one.down.contains(2L));
     }
 
     @Test
@@ -175,15 +196,15 @@ class TcpNetworkTest {
         proxy.pause();
         var append = SampleMessages.hugeAppend(1 << 20);
         for (int i = 0; i < 100; i++) one.transport.send(append);
-        for (int i = 0; i < 2000; i++) one.transport.send(heartbeat(1, 2, i));
-        one.await(() -> one.unsent.contains(heartbeat(1, 2, 1999)));
+        for (int i = 0; i < 900; i++) one.transport.send(heartbeat(1, 2, i));
         assertTrue(one.unsent.contains(append));
         assertTrue(one.toPeers.usedBytes() <= one.toPeers.limitBytes() / 2 + (64 << 10));
         proxy.resume();
-        var first = two.receive();
-        while (first.equals(append)) first = two.receive();
-        assertEquals(heartbeat(1, 2, 0), first);
-        for (int i = 1; i < 900; i++) assertEquals(heartbeat(1, 2, i), two.receive());
+        for (int i = 0; i < 900; i++) {
+            var next = two.receive();
+            while (next.equals(append)) next = two.receive();
+            assertEquals(heartbeat(1, 2, i), next);
+        }
     }
 
     @Test

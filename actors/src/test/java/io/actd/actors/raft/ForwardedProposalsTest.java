@@ -29,6 +29,8 @@ class ForwardedProposalsTest {
     private final List<RepeatedProposal> repeated = new ArrayList<>();
     private final ForwardedProposals forwarded = new ForwardedProposals(2, pending, repeated::add);
 
+    private boolean connectionBroke = true;
+
     private ForwardedProposal send(long atMillis, long... requestIds) {
         List<Payload> commands = Arrays.stream(requestIds)
                 .<Payload>mapToObj(id -> {
@@ -51,7 +53,7 @@ class ForwardedProposalsTest {
 
     private List<ForwardedProposal> resentAt(long millis) {
         repeated.clear();
-        forwarded.tick(FOLLOWING, millis * MILLI);
+        forwarded.tick(FOLLOWING, millis * MILLI, (peer, since) -> connectionBroke);
         return repeated.stream().map(RepeatedProposal::proposal).toList();
     }
 
@@ -88,5 +90,12 @@ class ForwardedProposalsTest {
     void unsentBatch_isReclaimed() {
         var unsent = send(5000, 10, 11);
         assertEquals(unsent.payloads(), forwarded.reclaim(unsent));
+    }
+
+    @Test
+    void connectionIsOnlySlow_nothingIsResent() {
+        connectionBroke = false;
+        send(5000, 10);
+        assertEquals(List.of(), resentAt(9000));
     }
 }

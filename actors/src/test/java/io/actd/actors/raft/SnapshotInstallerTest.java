@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.OperationTimer;
 import io.actd.actors.applier.Applier;
 import io.actd.actors.applier.ReceivedSnapshot;
 import io.actd.actors.snapshot.SnapshotReceiver;
@@ -33,7 +34,7 @@ class SnapshotInstallerTest {
     private final TestInbox<SnapshotReceiver.OpenResponse> responses = TestInbox.create();
     private final TestInbox<Applier.Command> applier = TestInbox.create();
     private final TestInbox<WalWriter.Append> writer = TestInbox.create();
-    private final WalQueue log = new WalQueue(writer.getRef());
+    private final WalQueue log = new WalQueue(writer.getRef(), new OperationTimer(Clock.system()));
     private final SnapshotInstaller installer =
             new SnapshotInstaller(receiver.getRef(), responses.getRef(), applier.getRef(), log, MemberMetrics.NONE);
 

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.actors.api.OperationTimer;
 import io.actd.actors.wal.WalWriter;
+import io.actd.persistence.environment.Clock;
 import io.actd.persistence.wal.WalBatch;
 import io.actd.raft.Effect;
 import io.actd.raft.Entry;
@@ -26,7 +28,7 @@ class WalQueueTest {
             new SnapshotMetadata(100, 3, Membership.of(Set.of(1L, 2L, 3L), Set.of()));
 
     private final TestInbox<WalWriter.Append> writer = TestInbox.create();
-    private final WalQueue queue = new WalQueue(writer.getRef());
+    private final WalQueue queue = new WalQueue(writer.getRef(), new OperationTimer(Clock.system()));
 
     private void persist(HardState state, long from, long to) {
         var entries = new ArrayList<Entry>();

@@ -28,6 +28,8 @@ record MemberView(long id, String name, String zone, Set<Flag> flags, Duration s
         /** It keeps running until votes have moved. Any other stopping member may exit at any moment. */
         WAITING_TO_STOP,
         DRAINING,
+        /** It is so much slower than another voter that it would not keep the leadership. */
+        SLOW,
         /** It has joined in place of a member whose disk was lost, and has not had a vote since. */
         REPLACES_LOST_DISK,
         /** Pekko Cluster knows it, and no node reports it as unreachable. This is only advice. */

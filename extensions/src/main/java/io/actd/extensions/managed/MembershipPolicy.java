@@ -8,6 +8,7 @@ import static io.actd.extensions.managed.MemberView.Flag.OUTDATED;
 import static io.actd.extensions.managed.MemberView.Flag.REACHABLE;
 import static io.actd.extensions.managed.MemberView.Flag.REPLACES_LOST_DISK;
 import static io.actd.extensions.managed.MemberView.Flag.RESPONDING;
+import static io.actd.extensions.managed.MemberView.Flag.SLOW;
 import static io.actd.extensions.managed.MemberView.Flag.STARTING;
 import static io.actd.extensions.managed.MemberView.Flag.STOPPING;
 import static io.actd.extensions.managed.MemberView.Flag.WAITING_TO_STOP;
@@ -199,6 +200,7 @@ final class MembershipPolicy {
             return Optional.empty();
         return transfer(
                 voter -> isInLeaderZone(voter)
+                        && !voter.is(SLOW)
                         && !voter.is(STARTING)
                         && isHealthy(voter)
                         && isStable(voter, LEADER_TIMEOUTS)
@@ -228,6 +230,7 @@ final class MembershipPolicy {
                 .filter(voter -> voter.id() != view.leader() && voter.isAvailable() && voter.is(CAUGHT_UP))
                 .filter(suitable)
                 .min(first(this::isHealthy)
+                        .thenComparing(first(voter -> !voter.is(SLOW)))
                         .thenComparing(first(voter -> !voter.is(STARTING)))
                         .thenComparing(first(this::isInLeaderZone))
                         .thenComparing(byAdvice()))

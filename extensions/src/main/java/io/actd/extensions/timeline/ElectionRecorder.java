@@ -23,6 +23,7 @@ final class ElectionRecorder {
 
     private long campaignTerm;
     private long transferTerm;
+    private boolean leaderDown;
 
     /** The reason for this member's latest attempt to hand over the term of {@link #led}. */
     private @Nullable TransferReason transfer;
@@ -36,6 +37,10 @@ final class ElectionRecorder {
 
     synchronized void onTransfer(TransferReason reason) {
         if (led.isLeader()) transfer = reason;
+    }
+
+    synchronized void onLeaderDown() {
+        leaderDown = true;
     }
 
     /** Notes that a member campaigns for this term, and whether the leader has told it to. */
@@ -54,14 +59,12 @@ final class ElectionRecorder {
                 && state.membership().isVoter(led.leader())) {
             onTransfer(TransferReason.LOST_QUORUM); // a leader that steps down tells a follower to campaign
             var event = led.isLeader()
-                    ? event(
-                                    Kind.LEADER_LOSS,
-                                    name(led.leader()) + " stepped down",
-                                    describe(TransferReason.LOST_QUORUM))
+                    ? event(Kind.LEADER_LOSS, name(led.leader()) + " stepped down", TransferReason.LOST_QUORUM.text())
                             .setPrecedence(1)
                     : event(Kind.LEADER_LOSS, name(history.memberId()) + " lost its leader", timeout());
             history.addEvent(event.setId(Long.toString(now.term())).setFailure(true));
         }
+        leaderDown &= !now.hasLeader();
     }
 
     private void recordElection(RaftStatus now) {
@@ -75,9 +78,9 @@ final class ElectionRecorder {
             var cause = (knowsFormer ? name(led.leader()) : "the leader") + " handed over";
             if (transfer == null || !knowsFormer) event.setCause(cause).setPrecedence(2);
             else
-                handover = event.setCause(cause + ", because " + describe(transfer))
+                handover = event.setCause(cause + ", because " + transfer.text())
                         .setPrecedence(3)
-                        .setFailure(isFailure(transfer))
+                        .setFailure(transfer.isFailure())
                         .build();
         } else if (state.membership().isVoter(led.leader())) {
             event.setCause(led.isLeader() ? name(led.leader()) + " had lost its quorum" : timeout())
@@ -98,26 +101,8 @@ final class ElectionRecorder {
         return led.isLeader() && led.term() == term;
     }
 
-    private static String describe(TransferReason reason) {
-        return switch (reason) {
-            case REQUESTED -> "a client requested it";
-            case SHUTDOWN -> "it was shutting down";
-            case PLACEMENT -> "managed membership chose another leader";
-            case STALLED_DISK -> "its disk had stalled";
-            case FULL_DISK -> "its disk was nearly full";
-            case CORRUPT_STORE -> "its store was corrupt";
-            case LOST_QUORUM -> "it had lost its quorum";
-        };
-    }
-
-    private static boolean isFailure(TransferReason reason) {
-        return switch (reason) {
-            case REQUESTED, SHUTDOWN, PLACEMENT -> false;
-            case STALLED_DISK, FULL_DISK, CORRUPT_STORE, LOST_QUORUM -> true;
-        };
-    }
-
     private String timeout() {
+        if (leaderDown) return "the process of " + name(led.leader()) + " was gone";
         return "no heartbeat from " + name(led.leader()) + " within the election timeout";
     }
 

@@ -55,6 +55,7 @@ final class EventRecorder {
             case MemberEvent.Opened opened -> recordStart(opened.name());
             case MemberEvent.CaughtUp() -> caughtUp = true;
             case MemberEvent.LeaderChanged(var status) -> elections.onStatus(status);
+            case MemberEvent.LeaderDown() -> elections.onLeaderDown();
             case MemberEvent.ElectionStarted(var term, var isTransfer) -> elections.onCampaign(term, isTransfer);
             case MemberEvent.TransferStarted(var reason) -> elections.onTransfer(reason);
             case MemberEvent.ConfChangeApplied(var entry, var before) -> recordConfChange(entry, before);

@@ -88,6 +88,7 @@ record NodeConfigReader(FlagValues flags) {
                 /* heartbeat= */ Duration.ofMillis(flags.number("heartbeat-interval")),
                 /* electionTimeout= */ Duration.ofMillis(flags.number("election-timeout")),
                 /* preVote= */ flags.bool("pre-vote"),
+                /* avoidsSlowMembers= */ flags.bool("avoid-slow-members"),
                 /* initialTickAdvance= */ flags.bool("initial-election-tick-advance"),
                 /* snapshotCount= */ orDefault(flags.number("snapshot-count"), DEFAULT_SNAPSHOT_COUNT),
                 /* catchupEntries= */ orDefault(flags.number("snapshot-catchup-entries"), DEFAULT_CATCHUP_ENTRIES),

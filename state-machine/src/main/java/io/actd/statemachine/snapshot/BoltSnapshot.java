@@ -10,8 +10,6 @@ import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.bbolt.BoltWriter;
 import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.persistence.mvcc.space.StoreSpace;
-import io.actd.protocol.Feature;
-import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.ServerVersion;
 import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.OpenReaders;

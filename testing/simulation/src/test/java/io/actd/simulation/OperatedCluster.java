@@ -86,6 +86,7 @@ final class OperatedCluster implements AutoCloseable {
                     /* heartbeat= */ Duration.ofMillis(100),
                     electionTimeout,
                     /* preVote= */ true,
+                    /* avoidsSlowMembers= */ true,
                     /* initialTickAdvance= */ true,
                     /* snapshotCount= */ 10_000,
                     /* catchupEntries= */ 5000,

@@ -33,6 +33,11 @@ final class PartitionableNetwork {
             }
 
             @Override
+            public void onDown(long peer) {
+                if (!partitioned) listener.onDown(peer);
+            }
+
+            @Override
             public void onUnsent(PeerMessage message) {
                 listener.onUnsent(message);
             }

@@ -1,0 +1,241 @@
+package io.actd.actors.health;
+
+import com.google.common.collect.EvictingQueue;
+import com.google.common.collect.Sets;
+import io.actd.actors.api.OperationTimer;
+import io.actd.actors.api.ServiceStatus;
+import io.actd.actors.api.ServiceStatus.Degradation;
+import io.actd.actors.api.ServiceStatus.Phase;
+import io.actd.actors.member.LeaderPolicy;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberConfig;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerTransport;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.identity.MemberIds;
+import io.actd.protocol.peer.PeerProto.Health;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Announces this member to its peers about twice per election timeout, with its version (spec OP-53), its peer URLs and its {@link Delays}.
+ * Followers would otherwise never hear from each other (spec OP-55). While the others are clearly faster, it hands over the leadership, and
+ * reports a {@link Degradation} so that the clients leave (ADR 26).
+ *
+ * <p>It has a thread of its own, so that it measures the CPU time that the process gets, and not the work that a leader has.
+ * On failure: restarted, and measures anew.
+ */
+public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.Command> {
+    // The following times are multiples of the election timeout.
+
+    /** For how long a member leads after the first handover in the cluster. The time doubles with each further one. */
+    private static final int BACKOFF = 5;
+
+    /** For how long a member is far behind before its clients leave, and for how long it keeps up before they return. */
+    private static final int DEGRADED_AFTER = 3;
+
+    private static final int MAX_DOUBLINGS = 8;
+    private static final Duration FORGET_HANDOVERS_AFTER = Duration.ofHours(1);
+
+    /** The messages of the monitor. */
+    public sealed interface Command {}
+
+    /** A peer has announced itself. */
+    public record Reported(long peer, Health health) implements Command {}
+
+    private record Tick(long dueNanos) implements Command {}
+
+    /** What the monitor uses of its member. The consumers must not block. */
+    public record Dependencies(
+            MemberApi member,
+            MemberConfig config,
+            PeerTransport peers,
+            Environment environment,
+            OperationTimer walTimer,
+            OperationTimer flushTimer,
+            Consumer<List<Long>> onSuccessors,
+            Consumer<@Nullable Degradation> onDegradation) {}
+
+    private final TimerScheduler<Command> timers;
+    private final Dependencies dependencies;
+    private final MemberApi member;
+    private final MemberConfig config;
+    private final Clock clock;
+    private final long timeoutNanos;
+    private final Delays delays;
+    private final SplittableRandom random;
+    private final Queue<Long> handoverNanos = EvictingQueue.create(MAX_DOUBLINGS + 1);
+
+    // When this member last followed or tried to hand over, had no faster successor, kept up, and did not keep up.
+    private long followedNanos;
+    private long fastestNanos;
+    private long keptUpNanos;
+    private long laggedNanos;
+
+    /** Creates the behavior, which must run on {@code actd.health-dispatcher}. */
+    public static Behavior<Command> create(Dependencies dependencies) {
+        return Behaviors.setup(
+                context -> Behaviors.withTimers(timers -> new HealthMonitor(context, timers, dependencies)));
+    }
+
+    private HealthMonitor(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
+        super(context);
+        context.setLoggerName(HealthMonitor.class); // otherwise Pekko names the logger after the timer
+        this.timers = timers;
+        this.dependencies = dependencies;
+        this.member = dependencies.member();
+        this.config = dependencies.config();
+        this.clock = dependencies.environment().clock();
+        this.timeoutNanos = config.electionTimeout().toNanos();
+        this.delays = new Delays(dependencies);
+        this.random = new SplittableRandom(member.memberId());
+        followedNanos = fastestNanos = keptUpNanos = laggedNanos = clock.nanoTime();
+        schedule(config.heartbeat().toNanos()); // peers may be waiting for the first announcement
+    }
+
+    @Override
+    public Behavior<Command> onMessage(Command command) {
+        switch (command) {
+            case Reported(long peer, var health) -> delays.onReport(peer, health, clock.nanoTime());
+            case Tick(long dueNanos) -> onTick(dueNanos, clock.nanoTime());
+        }
+        return this;
+    }
+
+    private void schedule(long delayNanos) {
+        timers.startSingleTimer(Tick.class, new Tick(clock.nanoTime() + delayNanos), Duration.ofNanos(delayNanos));
+    }
+
+    private void onTick(long dueNanos, long now) {
+        // A fixed interval could always meet the moment at which a throttled process runs.
+        schedule((long) (timeoutNanos * random.nextDouble(0.35, 0.65)));
+        handoverNanos.removeIf(nanos -> now - nanos > FORGET_HANDOVERS_AFTER.toNanos());
+        var status = member.serviceStatus();
+        var health = delays.sample(now - dueNanos, now)
+                .setStarting(status.phase().compareTo(Phase.SERVING) < 0)
+                .setUnfit(status.phase() == Phase.STOPPING
+                        || status.error() != null
+                        || status.degradation() != null
+                        || member.state().store().damage().tableDamage() != null)
+                .setHandovers(handoverNanos.size())
+                .setCommitIndex(member.status().commitIndex())
+                .setSentNanos(now | 1);
+        announce(health, now);
+        member.connections()
+                .recordHealth(member.memberId(), (delays.knowsWal() ? health : health.clearWalMillis()).build());
+        var policy = LeaderPolicy.of(member, config.heartbeat());
+        if (member.status().isLeader()) dependencies.onSuccessors().accept(policy.successors());
+        if (!config.avoidsSlowMembers()) return;
+        checkLeadership(policy, now);
+        report(status.degradation(), findDegradation(policy, status, now));
+    }
+
+    private void announce(Health.Builder health, long now) {
+        var state = member.state();
+        long self = member.memberId();
+        var listed = state.members().find(self);
+        List<String> urls = listed == null ? List.of() : listed.getPeerURLsList();
+        for (long peer :
+                Sets.union(state.membership().voters(), state.membership().learners())) {
+            if (peer == self) continue;
+            Map<Long, Long> revisions =
+                    peer == member.status().leader() && !state.isCorrupt() ? state.revisionSamples() : Map.of();
+            health.setEchoNanos(delays.echoNanos(peer, now));
+            dependencies
+                    .peers()
+                    .send(new PeerMessage.Alive(self, peer, state.serverVersion(), urls, revisions, health.build()));
+        }
+    }
+
+    /** A fault that all members have shows in their reports a little later, so the difference must last for an election timeout. */
+    private void checkLeadership(LeaderPolicy policy, long now) {
+        var handover = policy.handover().orElse(null);
+        if (!member.status().isLeader()) followedNanos = now;
+        if (handover == null) fastestNanos = now;
+        if (handover == null || now - fastestNanos < timeoutNanos * 3 / 2 || now - followedNanos < backoffNanos(policy))
+            return;
+        followedNanos = now;
+        handoverNanos.add(now);
+        getContext()
+                .getLog()
+                .atWarn()
+                .addKeyValue("transferee-member-id", MemberIds.hex(handover.to().id()))
+                .addKeyValue("delays", describe(policy.own()))
+                .addKeyValue("transferee-delays", describe(handover.to().health()))
+                .log(
+                        "this member hands over the leadership, because {}",
+                        handover.reason().text());
+        member.transferLeadership(handover.to().id(), handover.reason(), outcome -> {});
+    }
+
+    /** If the leadership itself makes a member slow, each member would pass it on. That does not explain a disk that hangs. */
+    private long backoffNanos(LeaderPolicy policy) {
+        long recent = handoverNanos.size()
+                + policy.others().stream()
+                        .mapToLong(voter -> voter.health().getHandovers())
+                        .sum();
+        if (recent == 0) return timeoutNanos;
+        boolean hangs =
+                Math.max(delays.stalledNanos(), dependencies.walTimer().runningNanos()) > DEGRADED_AFTER * timeoutNanos;
+        return (BACKOFF * timeoutNanos) << (hangs ? 0 : Math.clamp(recent - 1, 0, MAX_DOUBLINGS));
+    }
+
+    /** A member has to get twice as slow to lose its clients as it may be to get them back. */
+    private @Nullable Degradation findDegradation(LeaderPolicy policy, ServiceStatus status, long now) {
+        double severity = severity(policy.own(), policy);
+        // A member that awaits a store or lacks space rejects calls anyway.
+        boolean serves = status.phase() == Phase.SERVING && status.error() == null;
+        if (severity < 0.5 || !serves) keptUpNanos = now;
+        else laggedNanos = now;
+        long well = policy.others().stream()
+                .filter(voter -> voter.isServing() && severity(voter.health(), policy) < 0.25)
+                .count();
+        if (!serves || well < member.state().membership().quorum()) return null;
+        boolean degraded = status.degradation() == null
+                ? severity >= 1 && now - keptUpNanos > DEGRADED_AFTER * timeoutNanos
+                : now - laggedNanos < DEGRADED_AFTER * timeoutNanos;
+        if (!degraded) return null;
+        if (delays.stalledNanos() > config.requestTimeout().toNanos()) return new Degradation("its store hangs", true);
+        if (status.degradation() != null && !status.degradation().hung()) return status.degradation();
+        return new Degradation(
+                policy.own().getCpuMillis() > policy.marginMillis()
+                        ? "it gets too little CPU time"
+                        : "its store is far behind",
+                false);
+    }
+
+    /** Returns 1 for the delays at which clients should leave. A slow WAL delays no client, and the clients of a distant member may be near it. */
+    private double severity(Health health, LeaderPolicy policy) {
+        return Math.max(
+                health.getCpuMillis() / (4.0 * policy.marginMillis()),
+                (double) health.getStoreMillis() / config.electionTimeout().toMillis());
+    }
+
+    private void report(@Nullable Degradation before, @Nullable Degradation found) {
+        if (Objects.equals(before, found)) return;
+        if (found == null) getContext().getLog().info("this member no longer sends its clients to the other members");
+        else
+            getContext()
+                    .getLog()
+                    .warn("this member sends its clients to the other members, because {}", found.reason());
+        dependencies.onDegradation().accept(found);
+    }
+
+    private static String describe(Health health) {
+        return "cpu=%dms wal=%dms store=%dms links=%dms"
+                .formatted(
+                        health.getCpuMillis(), health.getWalMillis(), health.getStoreMillis(), health.getLinkMillis());
+    }
+}
