@@ -38,8 +38,11 @@ final class Progress {
     /** The last entry sent, which in REPLICATE is just before {@link #nextIndex}. It may no longer be in memory. */
     private EntryId lastSent = EntryId.ZERO;
 
-    /** PROBE: the entry before those that the unanswered probe has carried; null if there are none. */
-    private @Nullable EntryId probed;
+/** PROBE: the entries up to {@link #lastSent} may still be on their way. */
+private boolean probeHasEntries;
+
+/** PROBE: an empty append has followed those entries. */
+private boolean probeRepeated;
 
     /** Entries for this peer are being read from disk. */
     private boolean reading;
@@ -133,15 +136,16 @@ final class Progress {
     }
 
     /** Records that an append with these entries, possibly none, was sent. */
-    void onSent(EntryId previous, List<Entry> entries, long commitIndex) {
+    void onSent(List<Entry> entries, long commitIndex) {
         sentCommitIndex = commitIndex;
         paused = mode == Mode.PROBE;
+probeRepeated = probeHasEntries;
         if (entries.isEmpty()) {
             return;
         }
         lastSent = entries.getLast().id();
         if (mode == Mode.PROBE) {
-            probed = previous;
+            probeHasEntries = true;
         } else {
             nextIndex = lastSent.index() + 1;
         }
@@ -152,11 +156,8 @@ final class Progress {
         window.add(lastSent.index(), bytes);
     }
 
-    /** Returns the entry at which to repeat the probe without entries, because those may still be on their way; null to send them. */
-    @Nullable
-    EntryId probed() {
-        return probed;
-    }
+/** True if the next probe must be an empty append after {@link #lastSent}, which the peer rejects if the entries were lost. */
+boolean probeHasEntries() { return probeHasEntries; }
 
     /** Records that the messages in flight may have been lost. */
     void onUnreachable() {
@@ -167,7 +168,7 @@ final class Progress {
     }
 
     private void forgetInflight() {
-        probed = null;
+        probeHasEntries = false;
         window.clear();
     }
 
@@ -220,8 +221,8 @@ final class Progress {
         mode = Mode.REPLICATE;
         if (!hasLostStore()) delivered = null;
         // If the entries of the probe were lost, the peer rejects the next append.
-        nextIndex = Math.max(matchIndex, probed == null ? 0 : lastSent.index()) + 1;
-        probed = null;
+        nextIndex = Math.max(matchIndex, probeHasEntries ? lastSent.index() : 0) + 1;
+        probeHasEntries = false;
         window.acknowledge(matchIndex);
     }
 
@@ -235,10 +236,11 @@ final class Progress {
     boolean onRejected(long rejectedIndex, long maxMatchIndex) {
         switch (mode) {
             case PROBE -> {
-                if (nextIndex - 1 != rejectedIndex) {
+                boolean wasLost = probeHasEntries && probeRepeated && rejectedIndex == lastSent.index();
+if (nextIndex - 1 != rejectedIndex && !wasLost) {
                     return false;
                 }
-                nextIndex = Math.max(Math.min(rejectedIndex, maxMatchIndex + 1), matchIndex + 1);
+                nextIndex = Math.max(Math.min(wasLost ? nextIndex : rejectedIndex, maxMatchIndex + 1), matchIndex + 1);
                 paused = false;
                 forgetInflight();
                 return true;

@@ -81,9 +81,8 @@ final class Replication {
         boolean empty = evenIfEmpty;
         while (progress.maySend()
                 && (empty || progress.nextIndex() <= state.log().lastIndex())) {
-            EntryId probed = progress.probed();
-            if (probed != null) {
-                send(peer, progress, probed, List.of());
+            if (progress.probeHasEntries()) {
+                send(peer, progress, progress.lastSent(), List.of());
                 return;
             }
             if (!state.log().hasTermAt(progress.nextIndex() - 1)) {
@@ -105,7 +104,7 @@ final class Replication {
     private void send(long peer, Progress progress, EntryId previous, List<Entry> entries) {
         state.send(new AppendEntries(
                 state.self(), peer, state.currentTerm(), previous, entries, state.publishableCommitIndex()));
-        progress.onSent(previous, entries, state.publishableCommitIndex());
+        progress.onSent(entries, state.publishableCommitIndex());
     }
 
     /**
@@ -142,7 +141,7 @@ final class Replication {
         if (!inMemory
                 && read.previous().index() == progress.nextIndex() - 1
                 && progress.maySend()
-                && progress.probed() == null) {
+                && !progress.probeHasEntries()) {
             send(read.peer(), progress, read.previous(), read.entries());
         }
         send(read.peer(), progress, progress.mode() == Progress.Mode.PROBE);

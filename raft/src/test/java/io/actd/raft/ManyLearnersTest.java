@@ -39,6 +39,7 @@ class ManyLearnersTest {
     @Test
     void allNeedSnapshots_learnersTakeTurnsAndVoterDoesNotWait() {
         var snapshot = new SnapshotMetadata(1, 1, MEMBERS);
+        LongStream.rangeClosed(3, 32).forEach(peer -> node.on(new Event.PeerUnreachable(peer)));
         node.receive(node.ack(2, 1)).on(new Event.Compact(snapshot, 0, 0));
         MEMBERS.learners().forEach(this::respond);
         respond(3);
