@@ -134,6 +134,7 @@ public final class Member {
     private @Nullable CompletableFuture<MemberFiles> files;
     private @Nullable MemberActors running;
     private @Nullable Throwable exitCause;
+private boolean exitsWhenOpened;
 
     /**
      * Creates the behavior.
@@ -181,7 +182,8 @@ public final class Member {
     private Behavior<Command> opening() {
         var facade = openFiles();
         return enter(Phase.OPENING, command -> switch (command) {
-            case FilesOpened(var opened) -> catchingUp(spawnActors(facade, opened));
+            case FilesOpened opened when exitsWhenOpened -> exit(null);
+case FilesOpened(var opened) -> catchingUp(spawnActors(facade, opened));
             case OpenFailed(var cause) -> exit(cause);
             default -> inAnyPhase(command);
         });
@@ -367,13 +369,16 @@ public final class Member {
     private Behavior<Command> exit(@Nullable Throwable cause) {
         if (exitCause == null) exitCause = cause;
         publish(now -> now.withPhase(Phase.STOPPING));
-        if (running != null) running.facade.close();
+        // The opening cannot be interrupted, and holds locks that the next instance needs.
+exitsWhenOpened = files != null && !files.isDone();
+if (exitsWhenOpened) return Behaviors.same();
+if (running != null) running.facade.close();
         // Pekko would unwatch them in random order, which would make simulations unrepeatable.
         for (var child : context.getChildren()) context.unwatch(child);
         return Behaviors.stopped();
     }
 
-    /** All children have terminated by now, so none of them can write any more. The files may still be opening. */
+    /** All children have terminated by now, so none of them can write any more. After a fatal error the files may still be opening. */
     private Behavior<Command> closeFiles() {
         if (running != null) running.onStopped();
         var exited = new Exited(exitCause);

@@ -1,5 +1,6 @@
 package io.actd.node;
 
+import io.actd.node.server.StartupException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -121,4 +122,11 @@ class EmbeddedBehaviorTest {
         kit.stop(member);
         new ServerSocket(peerPort, 1, InetAddress.getLoopbackAddress()).close();
     }
+
+@Test void stoppedWhileItOpensItsFiles_releasesThem() throws StartupException {
+var member = kit.spawn(EmbeddedMember.create(flags));
+member.tell(new EmbeddedMember.Subscribe(statuses.ref()));
+while (statuses.receiveMessage().phase() == Phase.JOINING) continue;
+kit.stop(member);
+Actd.start(flags).close(); }
 }

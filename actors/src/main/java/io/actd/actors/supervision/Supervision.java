@@ -18,7 +18,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 public final class Supervision {
     private static final Pattern NUMERIC_SUFFIX = Pattern.compile("-\\d+$");
 
-    // the stash takes the place of the mailbox, and must not drop messages
 
     private Supervision() {}
 

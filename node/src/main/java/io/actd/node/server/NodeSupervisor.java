@@ -181,11 +181,11 @@ public final class NodeSupervisor {
             };
         }
 
-        /** A failure of the first start would only recur. So would a log rollback, once a start has confirmed it. */
+        /** A failure of the first start would only recur. If the log of a running member conflicts, an operator should look first. */
         private boolean mayReopen(ActorFailedException failed) {
             return hasServed
                     && failed.allowsReopening()
-                    && (serving.isDone() || !StartupException.because(failed).isLogRollback());
+                    && !StartupException.because(failed).isLogRollback();
         }
 
         private Behavior<Command> onRejected(StartRejectedException rejected) {
@@ -219,7 +219,7 @@ public final class NodeSupervisor {
 
         private Behavior<Command> onFailure(Throwable cause) {
             if (mode instanceof StartMode.Rejoin
-                    || !(cause instanceof StartupException failure)
+                    || serving.isDone() || !(cause instanceof StartupException failure)
                     || !failure.isLogRollback()) return end(NodeExit.FAILED, cause);
             try {
                 NodeLauncher.checkMayReplaceDisk(config, failure);
