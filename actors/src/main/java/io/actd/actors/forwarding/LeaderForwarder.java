@@ -313,7 +313,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
             } else if (call.sentTo == 0
                     || (now - call.sentNanos >= resendNanos
                             && maySend(call)
-                            && peers.mayHaveLost(call.sentTo, call.sentNanos))) {
+                            )) {
                 send(id, call);
             }
         }

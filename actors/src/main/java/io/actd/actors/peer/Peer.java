@@ -1,5 +1,7 @@
 package io.actd.actors.peer;
 
+import java.util.Set;
+import java.util.EnumSet;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
 import io.actd.protocol.peer.PeerProto.ChannelType;
@@ -28,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the connections to one peer, and tells its two {@link PeerChannel}s which to use (ADR 15). Each uses the oldest connection of its
- * type, so that its messages stay in order. After a failure, a channel without a connection uses that of the other. It does not do so
- * earlier, so that messages do not change connections while both channels are just connecting.
+ * type, so that its messages stay in order. A Stream that has lost its connection uses that of the Pipeline. The Pipeline would
+ * delay heartbeats, so it uses the Stream's connection only if it fails to dial one of its own.
  *
  * <p>It dials round-robin: the peer's URLs from the membership, and the addresses at which the peer was found. It also uses the
  * connections that the peer dials. So two members can communicate as long as one of them can reach the other. All connections must
@@ -39,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * A timeout proves nothing. On failure: restarted, with new connections.
  */
 final class Peer extends AbstractMatchingBehavior<Peer.Command> {
-    private static final Duration REDIAL_DELAY = Duration.ofMillis(200);
+    private static final List<ChannelType> TYPES = List.of(ChannelType.STREAM, ChannelType.PIPELINE);
+private static final Duration REDIAL_DELAY = Duration.ofMillis(200);
 
     /** A proxy accepts a connection even if the process behind it is gone, but one closed connection may also be one more reset. */
     private static final int MAX_QUICK_DIALS = 3;
@@ -99,7 +102,8 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     /** Oldest first; may contain closed ones. */
     private final List<PeerConnection> connections = new ArrayList<>();
 
-    private boolean hasFailed;
+    /** The channels that have no connection, and may use that of the other. */
+private final Set<ChannelType> fallingBack = EnumSet.noneOf(ChannelType.class);
 
     /** Where the last attempt to dial the Stream has reached the peer; null if it has failed. */
     private @Nullable PeerUrl workingUrl;
@@ -128,8 +132,8 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         this.stream = stream;
         this.pipeline = pipeline;
         this.disconnectedNanos = peers.nanoTime() - REDIAL_DELAY.toNanos();
-        onDial(ChannelType.STREAM);
-        onDial(ChannelType.PIPELINE);
+        // Without a URL, messages wait a moment for a connection that the peer has dialed.
+TYPES.forEach(dialTargets().isEmpty() ? this::redial : this::onDial);
     }
 
     static Behavior<Command> create(
@@ -242,7 +246,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
 
     private void onDialFailed(ChannelType type, String error) {
         redial(type);
-        hasFailed = true;
+if (connections(type).isEmpty() && !connections.isEmpty()) fallingBack.add(type);
         route();
         channel(type).actor.tell(new PeerChannel.DialFailed(error));
     }
@@ -265,6 +269,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
             transport.onConnected(connection.remote);
         }
         connections.add(connection);
+fallingBack.remove(connection.type);
         var self = getContext().getSelf();
         connection.onClosed(() -> self.tell(new Closed(connection)));
         route();
@@ -274,14 +279,15 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         remove(connection);
         var attempt = attempts.get(connection.type);
         if (attempt != null && attempt.connection() == connection) redial(connection.type);
-        var dial = new Dial(ChannelType.STREAM);
+        
         long now = peers.nanoTime();
         if (!connections.isEmpty() || workingUrl == null || now - disconnectedNanos < REDIAL_DELAY.toNanos()) return;
         disconnectedNanos = now;
         quickDials = MAX_QUICK_DIALS;
-        if (!timers.isTimerActive(dial)) return; // an attempt is in progress
-        timers.cancel(dial);
-        onDial(dial.type());
+        for (var type : TYPES) {
+if (!timers.isTimerActive(new Dial(type))) continue; // an attempt is in progress
+timers.cancel(new Dial(type));
+onDial(type); }
     }
 
     private void remove(PeerConnection connection) {
@@ -289,7 +295,8 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         if (!connections.remove(connection)) return;
         channel(connection.type).recordLoss(); // the peer may have sent on it
         if (!wasUsed) return;
-        hasFailed = true;
+        if (connections.isEmpty()) fallingBack.clear();
+else if (connections(ChannelType.STREAM).isEmpty()) fallingBack.add(ChannelType.STREAM);
         route();
         peers.listener().onUnreachable(id);
         if (connection.type != ChannelType.STREAM
@@ -303,9 +310,9 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     }
 
     private void route() {
-        var fallback = hasFailed ? Iterables.getFirst(connections, null) : null;
-        for (var type : List.of(ChannelType.STREAM, ChannelType.PIPELINE))
-            channel(type).actor.tell(new PeerChannel.Use(Iterables.getFirst(connections(type), fallback)));
+        for (var type : TYPES) {
+var usable = fallingBack.contains(type) ? connections : connections(type);
+channel(type).actor.tell(new PeerChannel.Use(Iterables.getFirst(usable, null))); }
     }
 
     private List<PeerConnection> connections(ChannelType type) {

@@ -152,7 +152,7 @@ public sealed interface PeerMessage {
      */
     record QueryResponse(long from, long to, long id, com.google.protobuf.Message body) implements PeerMessage {}
 
-    /** The sender is shutting down gracefully. This is its last message. */
+    /** The sender is shutting down gracefully. This is its last message on the Stream. */
     record Leaving(long from, long to, PeerProto.Leaving body) implements PeerMessage {}
 
     /**
