@@ -6,7 +6,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * How much of this member's small commands may be in the log without being applied. The log is first in, first out, so whatever waits in it
  * delays all clients; what waits before it can be ordered fairly. Like BBR's congestion window, the limit is a small multiple of the
- * throughput times the latency without queuing, so it grows with the distance between the members and the time of an fsync. Thread-safe.
+ * throughput times the latency without queuing, so it grows with the distance between the members and the time of an fsync. Only a full
+ * window shows what the log can do, so a quiet time does not close it. Thread-safe.
  */
 final class LogWindow {
     /** The CPU time of any command, expressed in the bytes of a value that take as long. */
@@ -24,6 +25,12 @@ final class LogWindow {
     /** The time constant with which the base latency decays. A value from a slow phase would otherwise keep the log long for good. */
     private static final double DECAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** Few commands move the base latency as far in this time as many would. */
+    private static final double AVERAGING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** The time that the log is assumed to need for a command while the clients do not keep it busy. */
+    private static final long ASSUMED_COMMAND_NANOS = TimeUnit.MICROSECONDS.toNanos(250);
+
     private final long maxCost;
     private final Clock clock;
     private volatile long limit = MIN_COMMANDS * COMMAND_COST;
@@ -37,11 +44,14 @@ final class LogWindow {
     private long minNanos = Long.MAX_VALUE;
     private long intervalStartNanos;
     private long intervalCost;
+    private boolean fullInInterval;
+    private long lastAppliedNanos;
 
     LogWindow(long maxCost, Clock clock) {
         this.maxCost = Math.clamp(maxCost, limit, MAX_COST);
         this.clock = clock;
         this.intervalStartNanos = clock.nanoTime();
+        this.lastAppliedNanos = intervalStartNanos;
     }
 
     boolean hasRoom(long usedCost) {
@@ -53,12 +63,19 @@ final class LogWindow {
 
     /** @param entriesPerMember the entries that were applied while the command was pending, divided by the number of members */
     synchronized void onApplied(long cost, long startNanos, long nowNanos, long entriesPerMember) {
-        if (fullSinceNanos != 0) fullSinceNanos = 0;
+        if (fullSinceNanos != 0) {
+            fullSinceNanos = 0;
+            fullInInterval = true;
+        }
+        long idleNanos = startNanos - lastAppliedNanos;
+        double weight = Math.clamp((nowNanos - lastAppliedNanos) / AVERAGING_NANOS, 1.0 / (4 * MIN_COMMANDS), 1);
+        lastAppliedNanos = nowNanos;
+
         long latency = nowNanos - startNanos;
         minNanos = Math.min(minNanos, latency);
         // The limit of each sample keeps one pause from opening the window.
         if (entriesPerMember <= 2 * MIN_COMMANDS)
-            baseNanos += (Math.min((double) latency, 2 * baseNanos) - baseNanos) / (4 * MIN_COMMANDS);
+            baseNanos += (Math.min((double) latency, 2 * baseNanos) - baseNanos) * weight;
         baseNanos = Math.max(baseNanos, (double) Math.max(1, minNanos));
 
         intervalCost += cost;
@@ -66,9 +83,12 @@ final class LogWindow {
         long elapsed = nowNanos - intervalStartNanos;
         if (elapsed < targetNanos) return;
         long wanted = (long) (intervalCost * targetNanos / elapsed);
+        if (!fullInInterval || idleNanos > targetNanos)
+            wanted = Math.max(wanted, (long) (COMMAND_COST * targetNanos / ASSUMED_COMMAND_NANOS));
         limit = Math.clamp(Math.max(wanted, limit - limit / 8), MIN_COMMANDS * COMMAND_COST, maxCost);
-        baseNanos /= 1 + elapsed / DECAY_NANOS;
+        baseNanos /= 1 + (elapsed - Math.max(0, idleNanos)) / DECAY_NANOS;
         intervalStartNanos = nowNanos;
         intervalCost = 0;
+        fullInInterval = false;
     }
 }

@@ -80,6 +80,46 @@ class LogWindowTest {
         assertServes(0.99, 30);
     }
 
+    private LogWindow applyOneByOne(int commands, int latencyMillis) {
+        for (int i = 0; i < commands; i++) {
+            long start = clock.nanoTime();
+            clock.advance(Duration.ofMillis(latencyMillis));
+            for (var member : members) member.window.onApplied(LogWindow.COMMAND_COST, start, clock.nanoTime(), 0);
+        }
+        return members.getFirst().window;
+    }
+
+    @Test
+    void quietTimeBetweenDistantMembers_leavesRoomForABurst() {
+        applyOneByOne(100, 2);
+        assertTrue(applyOneByOne(25, 180).hasRoom(1000 * LogWindow.COMMAND_COST));
+        for (int hour = 0; hour < 24; hour++) {
+            clock.advance(Duration.ofHours(1));
+            assertTrue(applyOneByOne(1, 180).hasRoom(1000 * LogWindow.COMMAND_COST));
+        }
+    }
+
+    @Test
+    void firstCommandsAreABurst_windowOpensAfterOneRoundTrip() {
+        clock.advance(Duration.ofSeconds(1));
+        assertFalse(members.getFirst().window.hasRoom(1000 * LogWindow.COMMAND_COST));
+        assertTrue(applyOneByOne(1, 180).hasRoom(1000 * LogWindow.COMMAND_COST));
+    }
+
+    @Test
+    void onePauseBetweenCloseMembers_windowStaysSmall() {
+        applyOneByOne(100, 2);
+        assertFalse(applyOneByOne(1, 2000).hasRoom(100 * LogWindow.COMMAND_COST));
+    }
+
+    @Test
+    void floodOfASlowLogAfterAQuietTime_logBecomesShort() {
+        applyOneByOne(100, 20);
+        run(20, 1000, 10);
+        // A log of 96 commands counts as short, and the window may be twice as long.
+        assertServes(0.99, 200);
+    }
+
     @Test
     void nothingIsApplied_admitsTheWaitingCommandsSoThatTheyTimeOut() {
         var window = members.getFirst().window;
