@@ -44,8 +44,11 @@ final class RecordFetcher {
     private static final int BATCH_RECORDS = 256;
     /** A request and a response end with the record that reaches this size. */
     private static final int BATCH_BYTES = 512 << 10;
-    /** A response may take an election timeout, and this long for each byte, which is a little less than 1 Mbit/s. */
+    /** The next peer is asked after an election timeout, and this long for each byte, which is a little less than 1 Mbit/s. */
     private static final long NANOS_PER_BYTE = 10_000;
+
+    /** Over a live connection, the bytes get this many times as long before the request is repeated. A peer may also never respond. */
+    private static final int LIVE_CONNECTION_FACTOR = 10;
 
     private static final int MIN_ATTEMPTS = 3;
 
@@ -76,7 +79,8 @@ final class RecordFetcher {
     private final Set<ByteString> absent = new HashSet<>();
 
     private long batchId;
-    private long deadlineNanos;
+    private long batchStartNanos;
+    private long askedNanos;
     /** The peer that has supplied the last copy. It is asked first. */
     private long lastSource;
 
@@ -139,7 +143,7 @@ final class RecordFetcher {
     void poll() {
         batch.removeIf(this::isGone);
         if (batch.isEmpty()) beginBatch();
-        else if (responded.size() < asked.size() && clock.nanoTime() - deadlineNanos < 0) return;
+        else if (responded.size() < asked.size() && !isOverdue(1)) return;
         if (batch.isEmpty()) return;
         var others = member.state().members().all().stream()
                 .map(Member::getID)
@@ -149,7 +153,19 @@ final class RecordFetcher {
                 .filter(id -> !asked.contains(id) && member.connections().isConnected(id))
                 .min(Comparator.comparing(id -> id != lastSource));
         if (next.isPresent()) ask(next.get());
-        else if (others.isEmpty() || !asked.isEmpty()) endBatch(responded.containsAll(others));
+        else if (others.isEmpty() || (!asked.isEmpty() && !mayStillArrive())) endBatch(responded.containsAll(others));
+    }
+
+    private boolean isOverdue(int factor) {
+        long bytes = batch.stream().mapToLong(record -> record.valueBytes).sum();
+        return clock.nanoTime() - askedNanos >= electionTimeout.toNanos() + factor * NANOS_PER_BYTE * bytes;
+    }
+
+    /** A repeated request would put a second copy on a link that is still busy with the first. */
+    private boolean mayStillArrive() {
+        return !isOverdue(LIVE_CONNECTION_FACTOR)
+                && asked.stream()
+                        .anyMatch(peer -> !responded.contains(peer) && !peers.mayHaveLost(peer, batchStartNanos));
     }
 
     private boolean isGone(DamagedRecord record) {
@@ -179,13 +195,11 @@ final class RecordFetcher {
     }
 
     private void ask(long peer) {
+        askedNanos = clock.nanoTime();
+        if (asked.isEmpty()) batchStartNanos = askedNanos;
         asked.add(peer);
         var request = PeerProto.RecordRequest.newBuilder().setId(batchId);
-        deadlineNanos = clock.nanoTime() + electionTimeout.toNanos();
-        for (var record : batch) {
-            request.addKeys(ByteString.copyFrom(record.key));
-            deadlineNanos += NANOS_PER_BYTE * record.valueBytes;
-        }
+        for (var record : batch) request.addKeys(ByteString.copyFrom(record.key));
         peers.send(new PeerMessage.RecordRequest(member.memberId(), peer, request.build()));
     }
 

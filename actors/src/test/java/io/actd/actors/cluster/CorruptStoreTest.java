@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -272,6 +273,26 @@ class CorruptStoreTest {
                 member.awaitEvents(1, MemberEvent.RecordsRepaired.class);
                 assertEquals(0, member.metrics.count("RecordsLost"));
             }
+        }
+    }
+
+    @Test
+    void copiesAreLateOnLiveConnections_areRequestedAgainOnlyAfterALoss() throws Exception {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var damaged = cluster.follower();
+            var value = large("k") + "v".repeat(200_000);
+            ok(cluster.leader().put("k", value));
+            assertEquals(value, damaged.valueOf("k"));
+            damaged.stop();
+            cluster.network.close(damaged.id);
+            damaged.flipBitIn(large("k"));
+            var checks = new AtomicInteger();
+            var late = ConcurrentHashMap.<Long>newKeySet();
+            cluster.network.drop(message -> message instanceof PeerMessage.RecordResponse && late.add(message.from()));
+            cluster.network.reportLoss(() -> late.isEmpty() || checks.incrementAndGet() > 5);
+            damaged.start();
+            damaged.awaitEvents(1, MemberEvent.RecordsRepaired.class);
+            assertTrue(checks.get() > 5, "a request was repeated before the loss");
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -22,6 +23,7 @@ public final class InMemoryNetwork implements PeerNetwork {
     private final Set<Link> disconnect = ConcurrentHashMap.newKeySet();
     private volatile Predicate<PeerMessage> dropped = message -> false;
     private volatile Predicate<PeerMessage> unsent = message -> false;
+    private volatile BooleanSupplier mayHaveLost = () -> true;
 
     @Override
     public PeerTransport open(ActorContext<?> guardian, PeerIdentity self, PeerListener listener) {
@@ -75,6 +77,11 @@ public final class InMemoryNetwork implements PeerNetwork {
         unsent = which;
     }
 
+    /** Supplies the results of {@link PeerTransport#mayHaveLost}, which are otherwise true. */
+    public void reportLoss(BooleanSupplier results) {
+        mayHaveLost = results;
+    }
+
     private final class Transport implements PeerTransport {
         private final PeerListener self;
         private volatile Set<Long> known = Set.of();
@@ -93,6 +100,11 @@ public final class InMemoryNetwork implements PeerNetwork {
             var all = new HashSet<>(known);
             all.add(member.memberId());
             known = all;
+        }
+
+        @Override
+        public boolean mayHaveLost(long peer, long sinceNanos) {
+            return mayHaveLost.getAsBoolean();
         }
 
         @Override
