@@ -98,8 +98,10 @@ public final class PeerConfig {
 
     private static Optional<PeerUrl> canonical(List<String> urls, boolean onlyTls) {
         return PeerUrl.forArtery(urls.stream()
-                .filter(text -> !onlyTls || text.startsWith("https:"))
-                .toList());
+                        .filter(text -> !onlyTls || text.startsWith("https:"))
+                        .toList())
+                .stream()
+                .findFirst();
     }
 
     static InetSocketAddress arteryBindAddress(Config config) {

@@ -50,9 +50,9 @@ record PeerUrl(boolean tls, String host, int port, String dialHost) {
         return texts.stream().flatMap(text -> parseWithAddress(text).stream()).toList();
     }
 
-    /** The first URL that Pekko accepts as the address of an actor system. */
-    static Optional<PeerUrl> forArtery(Collection<String> texts) {
-        return parseAll(texts).stream().filter(PeerUrl::isStrictUri).findFirst();
+    /** The URLs that Pekko accepts as the address of an actor system. */
+    static List<PeerUrl> forArtery(Collection<String> texts) {
+        return parseAll(texts).stream().filter(PeerUrl::isStrictUri).toList();
     }
 
     private boolean isStrictUri() {

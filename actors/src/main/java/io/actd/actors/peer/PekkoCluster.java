@@ -1,10 +1,11 @@
 package io.actd.actors.peer;
 
 import io.actd.actors.supervision.Supervision;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
@@ -33,27 +34,41 @@ public final class PekkoCluster implements AutoCloseable {
     /** Terminates and replaces this system, if it is the current one. */
     record Discard(ActorSystem<?> system, String reason) implements DeadLetterSuppression {}
 
+    /** Creates an actor system with the settings of {@link PeerConfig#of}. It may block. */
+    public interface Factory {
+        /** Returns a system whose address is this peer URL. The URL is empty if other members cannot reach the system. */
+        ActorSystem<?> create(String url) throws IOException;
+    }
+
     private final String arteryUrl;
-    private final @Nullable Callable<ActorSystem<?>> factory;
+    private final @Nullable Factory factory;
     private final boolean startsAlone;
+    private volatile String nextUrl;
     private volatile @Nullable ActorSystem<?> current;
     private volatile CompletableFuture<Done> terminated = CompletableFuture.completedFuture(Done.getInstance());
 
     /**
      * Creates no system yet.
      *
-     * @param arteryUrl where other members reach the system; empty if they cannot
-     * @param factory creates a system with the settings of {@link PeerConfig#of}, and may block; null for {@link #NONE}
+     * @param arteryUrl where other members reach the first system; empty if they cannot
+     * @param factory null for {@link #NONE}
      * @param startsAlone whether it runs even while the member has no peer
      */
-    public PekkoCluster(String arteryUrl, @Nullable Callable<ActorSystem<?>> factory, boolean startsAlone) {
+    public PekkoCluster(String arteryUrl, @Nullable Factory factory, boolean startsAlone) {
         this.arteryUrl = arteryUrl;
+        this.nextUrl = arteryUrl;
         this.factory = factory;
         this.startsAlone = startsAlone;
     }
 
     String arteryUrl() {
         return arteryUrl;
+    }
+
+    /** Gives the next system the URL that follows the current one in this list. */
+    void rotate(List<PeerUrl> urls) {
+        var texts = urls.stream().map(PeerUrl::toString).toList();
+        if (!texts.isEmpty()) nextUrl = texts.get((texts.indexOf(nextUrl) + 1) % texts.size());
     }
 
     boolean isNeeded(int members) {
@@ -90,7 +105,7 @@ public final class PekkoCluster implements AutoCloseable {
         close();
         try {
 
-            return Objects.requireNonNull(factory).call();
+            return Objects.requireNonNull(factory).create(nextUrl);
         } catch (Exception | LinkageError e) { // Pekko would treat a LinkageError as fatal for the member
             log.atWarn()
                     .addKeyValue("error", e.toString())

@@ -76,6 +76,10 @@ final class PekkoNode {
         return nodes.containsKey(self);
     }
 
+    boolean contains(Address address) {
+        return nodes.keySet().stream().anyMatch(node -> node.address().equals(address));
+    }
+
     /** Whether it was downed or removed, which is final. */
     boolean isDown() {
         return down;

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the leader forms a Pekko cluster, and downs the nodes that stay unreachable. A member discards its actor system if that is
  * downed, or stays outside the leader's cluster. A quarantine makes a node unreachable, and so ends in the same way.
+ * An actor system has only one address, so a member that is not reached tries its peer URLs in turn.
  *
  * <p>Senders: {@link TcpTransport}, Pekko Cluster and its timers. On failure: restarted, with a new actor system.
  */
@@ -56,6 +57,8 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
     private record StayedUnreachable(UniqueAddress node) implements Command {}
 
     private record StayedOutside() implements Command {}
+
+    private record StayedAlone() implements Command {}
 
     /** What the transport has said, and does not repeat after a restart of this actor. */
     private static final class Known {
@@ -125,6 +128,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
             case Observed observed -> onObserved(observed);
             case StayedUnreachable stayed -> onStayedUnreachable(stayed.node());
             case StayedOutside stayed -> onStayedOutside();
+            case StayedAlone stayed -> onStayedAlone();
             case GaveUp gaveUp ->
                 getContext().getLog().error("Pekko Cluster keeps failing; this member continues without it");
         }
@@ -178,7 +182,14 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
 
     private void onStayedOutside() {
         failedJoins++;
+        // One failure is usual after a partition, and says nothing about the URL.
+        if (failedJoins > 1) pekko.rotate(urlsOf(selfId));
         if (node != null) discard(node.system, "it stays outside the Pekko cluster of the leader");
+    }
+
+    private void onStayedAlone() {
+        pekko.rotate(urlsOf(selfId));
+        if (node != null) discard(node.system, "no member has joined it at this peer URL");
     }
 
     private void discard(ActorSystem<?> system, String reason) {
@@ -187,7 +198,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
     }
 
     private void update(PekkoNode current) {
-        updateAddresses(current.address());
+        updateAddresses(current);
         var peers = addresses.entrySet().stream()
                 .filter(peer -> !peer.getValue().equals(current.address()))
                 .map(peer -> current.describe(peer.getKey(), peer.getValue()))
@@ -201,23 +212,51 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
         if (inside || leader == 0) timers.cancel(new StayedOutside());
         else ensureTimer(new StayedOutside(), rejoinAfter.multipliedBy(1L << Math.min(failedJoins, MAX_DOUBLINGS)));
 
+        // This time does not double, so that each URL of the leader eventually meets each URL of a follower.
+        boolean alone = !peers.isEmpty() && addresses.keySet().stream().noneMatch(reachability::isReachable);
+        if (leader == selfId && inside && alone && urlsOf(selfId).size() > 1)
+            ensureTimer(new StayedAlone(), rejoinAfter.multipliedBy(2));
+        else timers.cancel(new StayedAlone());
+
         var before = suspects;
         suspects = leader == selfId ? current.unreachable() : Set.of();
         for (var suspect : before) if (!suspects.contains(suspect)) timers.cancel(new StayedUnreachable(suspect));
         for (var suspect : suspects) ensureTimer(new StayedUnreachable(suspect), downAfter);
     }
 
-    private void updateAddresses(Address self) {
+    private void updateAddresses(PekkoNode current) {
         addresses.clear();
         for (var member : known.members) {
             long id = member.memberId();
-            var urls = known.announced.containsKey(id)
-                    ? List.of(known.announced.get(id))
-                    : member.peerUrls().stream().sorted().toList();
-            if (id == selfId) addresses.put(id, self);
-            else if (!pekko.arteryUrl().isEmpty())
-                PeerUrl.forArtery(urls).ifPresent(url -> addresses.put(id, url.address(self.system())));
+            var possible = addressesOf(id, current.address());
+            if (id == selfId) addresses.put(id, current.address());
+            else if (!pekko.arteryUrl().isEmpty() && !possible.isEmpty())
+                addresses.put(
+                        id,
+                        possible.stream().filter(current::contains).findFirst().orElse(possible.getFirst()));
         }
+    }
+
+    private List<Address> addressesOf(long id, Address self) {
+        return urlsOf(id).stream().map(url -> url.address(self.system())).toList();
+    }
+
+    /** Returns the URLs that a member's actor system may have, beginning with the one that it tries first. */
+    private List<PeerUrl> urlsOf(long id) {
+        var listed = PeerUrl.forArtery(known.members.stream()
+                .filter(member -> member.memberId() == id)
+                .flatMap(member -> member.peerUrls().stream())
+                .sorted()
+                .toList());
+        var announced = id == selfId ? pekko.arteryUrl() : known.announced.get(id);
+        if (announced == null) return listed;
+        var first = PeerUrl.forArtery(List.of(announced));
+        // If the membership lacks the announced URL, its URLs may be outdated and lead to another member.
+        if (first.isEmpty() || !listed.containsAll(first)) return first;
+        return Stream.concat(first.stream(), listed.stream())
+                .filter(url -> url.tls() == first.getFirst().tls())
+                .distinct()
+                .toList();
     }
 
     /** The Raft leader, or 0. If it has no address, the member with the lowest ID that has one takes its part. */
@@ -233,8 +272,12 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
                 .filter(address -> !address.equals(self))
                 .distinct();
         if (leader == 0) return others.toList();
+        // Artery warns of each attempt under a wrong address, so the leader's further URLs are tried only after a
+        // failure.
         if (leader != selfId)
-            return others.filter(address -> address.equals(addresses.get(leader)))
+            return addressesOf(leader, self).stream()
+                    .filter(address -> !address.equals(self))
+                    .limit(failedJoins > 0 ? Long.MAX_VALUE : 1)
                     .toList();
         return failedJoins > 0
                 ? List.of(self)

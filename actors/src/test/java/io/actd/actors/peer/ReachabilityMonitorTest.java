@@ -104,6 +104,18 @@ class ReachabilityMonitorTest {
         assertEquals(1, three.created.size());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void firstPeerUrlIsUnreachable_memberMovesToTheNext(boolean leads) {
+        var unreachable = TcpMember.freeUrl();
+        two.close();
+        two = new TcpMember(SampleMessages.CLUSTER, 2, TcpMember.freeUrl(), true, unreachable);
+        var members = List.of(one.address(), new PeerAddress(2, List.of(unreachable, two.url)));
+        for (var member : List.of(one, two)) member.transport.members(members);
+        if (leads) awaitCluster(two, one);
+        else awaitCluster(one, two);
+    }
+
     @Test
     void systemDownedQuarantinedOrTerminated_isReplacedAndReleased() throws Exception {
         TcpMember.introduceAll(one, two);

@@ -79,11 +79,16 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
     private volatile Reachability reachability = Reachability.NONE;
 
     TcpMember(long clusterId, long memberId, String url, boolean withCluster) {
+        this(clusterId, memberId, url, withCluster, url);
+    }
+
+    TcpMember(long clusterId, long memberId, String url, boolean withCluster, String firstArteryUrl) {
         this.self = new PeerIdentity(clusterId, memberId);
         this.url = url;
         this.withCluster = withCluster;
-        cluster =
-                withCluster ? new PekkoCluster(url, () -> createClusterSystem(memberId, url), true) : PekkoCluster.NONE;
+        cluster = withCluster
+                ? new PekkoCluster(firstArteryUrl, next -> createClusterSystem(memberId, next), true)
+                : PekkoCluster.NONE;
         network = new TcpNetwork(this, environment, new NoTls(), cluster, otherIncarnations::add);
         var opened = new CompletableFuture<PeerTransport>();
         system = ActorSystem.create(

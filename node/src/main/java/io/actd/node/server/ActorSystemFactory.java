@@ -51,7 +51,7 @@ record ActorSystemFactory(
         boolean onlyTls = config.urls().peers().stream().allMatch(Url::secure);
         return new PekkoCluster(
                 PeerConfig.arteryUrl(urls, onlyTls),
-                () -> clusterSystem(urls, onlyTls),
+                url -> clusterSystem(List.of(url), onlyTls),
                 !config.urls().management().isEmpty());
     }
 
