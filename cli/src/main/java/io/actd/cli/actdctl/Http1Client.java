@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.actd.node.rpc.Channels;
 import io.actd.node.rpc.RpcClient;
 import io.actd.node.rpc.RpcException;
+import io.actd.protocol.ServerNames;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
@@ -116,11 +117,13 @@ record Http1Client(URI endpoint, RpcClient.Settings settings) {
     }
 
     private SslHandler tlsHandler() throws IOException {
-        return settings.tls()
+        var handler = settings.tls()
                 .builder()
                 .endpointIdentificationAlgorithm("HTTPS")
                 .build()
                 .newHandler(ByteBufAllocator.DEFAULT, host(), endpoint.getPort());
+        ServerNames.indicate(handler.engine());
+        return handler;
     }
 
     /** Sends one request as soon as its channel is connected, and receives the response. */

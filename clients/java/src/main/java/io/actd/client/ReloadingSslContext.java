@@ -2,6 +2,7 @@ package io.actd.client;
 
 import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;
+import io.actd.protocol.ServerNames;
 import io.actd.protocol.TlsErrors;
 import io.actd.protocol.TlsException;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
@@ -102,7 +103,9 @@ final class ReloadingSslContext extends SslContext {
 
     @Override
     public SSLEngine newEngine(ByteBufAllocator allocator, String host, int port) {
-        return current().newEngine(allocator, host, port);
+        var engine = current().newEngine(allocator, host, port);
+        ServerNames.indicate(engine);
+        return engine;
     }
 
     @Override

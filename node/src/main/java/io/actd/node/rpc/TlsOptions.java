@@ -2,15 +2,18 @@ package io.actd.node.rpc;
 
 import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;
+import io.actd.protocol.ServerNames;
 import io.actd.protocol.TlsErrors;
 import io.actd.protocol.TlsException;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.netty.handler.ssl.DelegatingSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +40,13 @@ public record TlsOptions(
      * @throws IOException if a file is missing or malformed
      */
     public SslContext context() throws IOException {
-        return GrpcSslContexts.configure(builder(), SslProvider.JDK).build();
+        return new DelegatingSslContext(
+                GrpcSslContexts.configure(builder(), SslProvider.JDK).build()) {
+            @Override
+            protected void initEngine(SSLEngine engine) {
+                ServerNames.indicate(engine);
+            }
+        };
     }
 
     /** Like {@link #context}, but leaves the choice of the application protocol to the caller. */

@@ -3,6 +3,7 @@ package io.actd.node.tls;
 import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;
+import io.actd.protocol.ServerNames;
 import io.actd.protocol.TlsException;
 import io.actd.protocol.peer.PeerProto.CertificateValidity;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
@@ -344,6 +345,7 @@ public final class TlsContext {
         var parameters = parameters(engine);
         if (!settings.selfSigned()) parameters.setEndpointIdentificationAlgorithm("HTTPS");
         engine.setSSLParameters(parameters);
+        ServerNames.indicate(engine);
         return engine;
     }
 

@@ -3,6 +3,7 @@ package io.actd.node.tls;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.bouncycastle.asn1.ASN1Sequence;
@@ -109,6 +111,16 @@ class TlsContextTest {
         var presented = (X509Certificate) server.getSession().getPeerCertificates()[0];
         assertEquals("alice", CommonName.of(presented));
         assertEquals("TLSv1.3", client.getSession().getProtocol());
+    }
+
+    @Test
+    void hostWithoutADot_isSentAsServerName() throws Exception {
+        var context = TlsContext.open(settings("client"));
+        assertEquals(
+                List.of(new SNIHostName("etcd-0")),
+                context.client("etcd-0", 1).getSSLParameters().getServerNames());
+        for (var host : List.of("127.0.0.1", "::1", "etcd_0"))
+            assertNull(context.client(host, 1).getSSLParameters().getServerNames(), host);
     }
 
     @Test

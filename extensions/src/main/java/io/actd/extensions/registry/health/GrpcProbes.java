@@ -2,6 +2,7 @@ package io.actd.extensions.registry.health;
 
 import com.google.common.net.HostAndPort;
 import io.actd.extensions.registry.health.Probe.Result;
+import io.actd.protocol.ServerNames;
 import io.actd.protocol.health.HealthCheckRequest;
 import io.actd.protocol.health.HealthCheckResponse;
 import io.actd.protocol.health.HealthCheckResponse.ServingStatus;
@@ -71,7 +72,7 @@ final class GrpcProbes {
         return new DelegatingSslContext(context(probe.tls())) {
             @Override
             protected void initEngine(SSLEngine engine) {
-                probe.indicateServerName(engine);
+                ServerNames.indicate(engine);
             }
         };
     }

@@ -1,12 +1,8 @@
 package io.actd.extensions.registry.health;
 
 import com.google.common.net.HostAndPort;
-import com.google.common.net.InetAddresses;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import javax.net.ssl.SNIHostName;
-import javax.net.ssl.SSLEngine;
 
 /**
  * One way to find out whether an instance is healthy.
@@ -25,17 +21,6 @@ record Probe(
         Tls tls,
         String serverName,
         Duration timeout) {
-    /** Sends the server name as SNI if RFC 6066 §3 allows it. By themselves, the JDK and Netty omit a name without a dot. */
-    void indicateServerName(SSLEngine engine) {
-        if (InetAddresses.isInetAddress(serverName)) return;
-        var parameters = engine.getSSLParameters();
-        try {
-            parameters.setServerNames(List.of(new SNIHostName(serverName)));
-        } catch (IllegalArgumentException notAHostName) {
-            return;
-        }
-        engine.setSSLParameters(parameters);
-    }
 
     enum Type {
         HTTP,

@@ -3,6 +3,7 @@ package io.actd.extensions.registry.health;
 import com.google.common.base.Throwables;
 import io.actd.extensions.registry.health.Probe.Result;
 import io.actd.extensions.registry.health.Probe.Tls;
+import io.actd.protocol.ServerNames;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -80,7 +81,7 @@ final class SocketProbes {
             protected void initChannel(Channel channel) {
                 if (tls != null) {
                     var handler = tls.newHandler(channel.alloc(), probe.serverName(), address.getPort());
-                    probe.indicateServerName(handler.engine());
+                    ServerNames.indicate(handler.engine());
                     channel.pipeline().addLast(handler);
                 }
                 channel.pipeline()
