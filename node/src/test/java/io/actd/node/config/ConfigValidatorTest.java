@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.Iterables;
 import io.actd.actors.member.MemberConfig.AutoCompaction;
 import io.actd.extensions.Url;
+import io.actd.grpc.config.ApiExtensions;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagTable;
@@ -16,6 +17,7 @@ import io.actd.node.flag.UsageException;
 import io.actd.node.log.LogSettings;
 import io.actd.node.tls.TlsSettings;
 import io.actd.persistence.identity.MemberIds;
+import io.actd.requests.AuthConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -156,6 +158,12 @@ class ConfigValidatorTest {
         assertEquals("8e9e05c52164694d", MemberIds.hex(self.getID()));
         assertEquals("default", self.getName());
         assertEquals(List.of("http://localhost:2379"), Url.texts(config.urls().advertisedClients()));
+    }
+
+    @Test
+    void noFlags_oneAddressMayUseAllConnections() throws Exception {
+        var api = config("").api(AuthConfig.DEFAULTS, ApiExtensions.NONE);
+        assertEquals(0, api.connections().maxPerAddress());
     }
 
     @ParameterizedTest
