@@ -37,10 +37,10 @@ final class FaultyDisk {
     private final Path unreadable;
 
     FaultyDisk(Path directory) throws IOException {
-        library = directory.resolve("bad-sector.so");
+        library = directory.resolve("faulty-disk.so");
         rule = directory.resolve("rule");
         unreadable = directory.resolve("unreadable");
-        var source = Resources.toString(Resources.getResource("bad-sector.c"), StandardCharsets.UTF_8);
+        var source = Resources.toString(Resources.getResource("faulty-disk.c"), StandardCharsets.UTF_8);
         var compiled = ExternalCommand.run(
                 List.of("env", "cc", "-shared", "-fPIC", "-o", library.toString(), "-xc", "-"), Map.of(), source);
         assumeTrue(compiled.exitCode() != COMMAND_NOT_FOUND, "needs a C compiler");

@@ -6,21 +6,33 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A TCP proxy on loopback. A test can hold back its traffic and close its connections. */
+/** A TCP proxy on loopback. A test can hold back or slow down its traffic, and close its connections. */
 public final class TcpProxy implements Closeable {
     /**
      * A direction of traffic that a test can block. A blocked link holds data back, as when a network drops every packet
      * and TCP retransmits it. The data arrives when the link is opened again.
      */
     public static final class Link {
+        /** A thread that wakes up late may make up for this much time. */
+        private static final long BURST_NANOS = 5_000_000;
+
+        private static final int PACKET_BYTES = 1500;
+
+        private final AtomicLong bytes = new AtomicLong();
+        private final AtomicLong idleAtNanos = new AtomicLong(System.nanoTime());
+        private volatile Duration delay = Duration.ZERO;
+        private volatile long bitsPerSecond;
         private volatile CountDownLatch opened = new CountDownLatch(0);
         private volatile boolean heldBack;
 
@@ -39,6 +51,28 @@ public final class TcpProxy implements Closeable {
         /** Returns whether the link has held back any data since it was blocked. */
         public boolean hasHeldBack() {
             return heldBack;
+        }
+
+        /** Delays all data from now on, and limits the bandwidth that the link's connections share. A bandwidth of 0 is unlimited. */
+        public void shape(Duration delay, long bitsPerSecond) {
+            this.delay = delay;
+            this.bitsPerSecond = bitsPerSecond;
+        }
+
+        /** Returns how many bytes the link has carried. */
+        public long bytes() {
+            return bytes.get();
+        }
+
+        /** Waits for as long as these bytes occupy the link, after those of other connections. */
+        private void transmit(int length) throws InterruptedException {
+            bytes.addAndGet(length);
+            long rate = bitsPerSecond;
+            if (rate == 0) return;
+            long now = System.nanoTime();
+            long nanos = length * 8_000_000_000L / rate;
+            long end = idleAtNanos.updateAndGet(idleAt -> Math.max(idleAt, now - BURST_NANOS) + nanos);
+            Thread.sleep(Duration.ofNanos(end - now));
         }
 
         private void awaitOpen() throws InterruptedException {
@@ -122,9 +156,17 @@ public final class TcpProxy implements Closeable {
         try (from;
                 to) {
             to.setTcpNoDelay(true);
+            Thread delivery = null;
             while (true) {
-                int length = from.getInputStream().read(buffer);
+                int length = from.getInputStream()
+                        .read(buffer, 0, link.bitsPerSecond == 0 ? buffer.length : Link.PACKET_BYTES);
                 link.awaitOpen();
+                if (length > 0) link.transmit(length);
+                if (length > 0 && link.delay.isPositive()) {
+                    delivery = deliverLater(Arrays.copyOf(buffer, length), to, link.delay, delivery);
+                    continue;
+                }
+                if (delivery != null) delivery.join();
                 if (length < 0) return;
                 to.getOutputStream().write(buffer, 0, length);
             }
@@ -133,6 +175,18 @@ public final class TcpProxy implements Closeable {
         } finally {
             sockets.remove(from);
         }
+    }
+
+    private static Thread deliverLater(byte[] data, Socket to, Duration delay, @Nullable Thread previous) {
+        return Thread.ofVirtual().start(() -> {
+            try {
+                Thread.sleep(delay);
+                if (previous != null) previous.join();
+                to.getOutputStream().write(data);
+            } catch (IOException | InterruptedException e) {
+                // the connection was closed
+            }
+        });
     }
 
     /** Holds all bytes back, as if the server were frozen, and delivers them later. */
