@@ -61,13 +61,13 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--rounds",
             description =
-                    "measured rounds (default: 2; with --start 3; with --managed 4; with --kubernetes 1, and twice as many of update)")
+                    "measured rounds (default: 2; with --failures 1; with --start 3; with --managed 4; with --kubernetes 1, and twice as many of update)")
     private Optional<Integer> roundsOption = Optional.empty();
 
     @Option(
             names = "--warm-up",
             description =
-                    "most seconds of warm-up for each workload (default: 30, with --kubernetes 60, and twice that for a cluster; with --fairness 3)")
+                    "most seconds of warm-up for each workload (default: 30, with --kubernetes 60, and twice that for a cluster; with --fairness 3; with --failures 10)")
     private Optional<Integer> warmUpOption = Optional.empty();
 
     @Option(names = "--only", description = "regular expression: workloads to run")
@@ -105,10 +105,16 @@ public final class Bench implements Callable<Integer> {
     private boolean fairness;
 
     @Option(
+            names = "--failures",
+            description =
+                    "measure instead what clients notice of faults (needs Linux, a C compiler and strace). --only selects from dead-leader, silent-leader, slow-leader, hanging-leader, burst-leader, large-put-leader, the same with -follower, and learner")
+    private boolean failures;
+
+    @Option(
             names = "--servers",
             split = ",",
             description =
-                    "with --fairness, --sizes or --large: which of actd, etcd and baseline to run (default: actd, and except with --large the other one)")
+                    "with --fairness, --sizes or --large: which of actd, etcd and baseline to run (default: actd, and except with --large the other one); with --failures also zookeeper (default: all)")
     private List<String> servers = List.of();
 
     @Option(
@@ -179,13 +185,18 @@ public final class Bench implements Callable<Integer> {
             only = Pattern.compile("(1 000 in flight|1 client), leader|Put, 100 in flight");
             warmUpOption = warmUpOption.or(() -> Optional.of(15));
         }
-        if (!List.of("actd", other()).containsAll(servers)) {
-            System.err.println("--servers selects from actd and " + other());
+        var known = failures ? List.of("actd", other(), ZooKeeperCluster.NAME) : List.of("actd", other());
+        if (!known.containsAll(servers)) {
+            System.err.println("--servers selects from " + String.join(", ", known));
             return 2;
         }
         var workDir = Files.createTempDirectory(directory.toAbsolutePath(), "actd-bench");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(workDir)));
         if (large.isPresent()) return runLarge(large.get(), workDir) ? 0 : 1;
+        if (failures) {
+            measureFailures(known.stream().filter(this::runs).toList(), workDir);
+            return 0;
+        }
         if (!sizes.isEmpty()) {
             measureSizes(workDir);
             return 0;
@@ -272,6 +283,21 @@ public final class Bench implements Callable<Integer> {
                 rate,
                 limitMib.orElse(2048));
         return new LargeRun(settings, workDir, out).run();
+    }
+
+    private void measureFailures(List<String> names, Path workDir) throws Exception {
+        var report = new FailureReport();
+        var benchmark = new FailureBenchmark(only, Duration.ofSeconds(warmUpOption.orElse(10)), workDir, report);
+        try {
+            for (int round = 0; round < roundsOption.orElse(1); round++) {
+                for (var name : round % 2 == 0 ? names : names.reversed()) {
+                    if (name.equals(ZooKeeperCluster.NAME)) benchmark.runZooKeeper();
+                    else benchmark.run(name, launcher(name), flags(name));
+                }
+            }
+        } finally {
+            report.write(Path.of(""), baseline.isEmpty() && flags.isEmpty() && !noWrite, out);
+        }
     }
 
     private void measureSizes(Path workDir) throws Exception {

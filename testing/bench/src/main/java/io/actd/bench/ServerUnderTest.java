@@ -17,6 +17,7 @@ import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TcpProxy;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -26,6 +27,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +40,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A server under test: one process or a cluster, with new data directories, on the loopback interface. */
 final class ServerUnderTest implements AutoCloseable {
@@ -63,6 +66,11 @@ final class ServerUnderTest implements AutoCloseable {
     /** By client port. */
     private final Map<Integer, String> peerUrls = new HashMap<>();
 
+    /** By the peer URL on which the member listens. */
+    private final Map<String, TcpProxy> proxies = new HashMap<>();
+
+    private TcpProxy.@Nullable Link peerLink;
+
     private final Path workDir;
     private final Path dataDir;
     private final List<ExternalMember> processes = new ArrayList<>();
@@ -82,6 +90,12 @@ final class ServerUnderTest implements AutoCloseable {
         }
         this.workDir = workDir;
         this.dataDir = Files.createTempDirectory(workDir, name);
+    }
+
+    /** Makes all traffic between the members pass this link. Call it before {@link #start}. */
+    ServerUnderTest connectThrough(TcpProxy.Link link) {
+        peerLink = link;
+        return this;
     }
 
     /** Starts the members with additional flags, waits until all serve, and reports the time that this took. */
@@ -117,11 +131,34 @@ final class ServerUnderTest implements AutoCloseable {
         var cluster = clientPorts.stream()
                 .map(member -> name + member + "=" + peerUrl(member))
                 .collect(Collectors.joining(","));
-        return MemberFlags.of(name + port, dataDir.resolve("data" + port), url(port), peerUrl(port), cluster);
+        var flags = MemberFlags.of(name + port, dataDir(port), url(port), peerUrl(port), cluster);
+        flags.put("listen-peer-urls", peerUrls.get(port));
+        return flags;
     }
 
+    /** The URL that the member advertises. */
     private String peerUrl(int port) {
-        return Objects.requireNonNull(peerUrls.get(port));
+        var url = Objects.requireNonNull(peerUrls.get(port));
+        var link = peerLink;
+        return link == null
+                ? url
+                : proxies.computeIfAbsent(url, target -> proxy(target, link)).url();
+    }
+
+    private static TcpProxy proxy(String target, TcpProxy.Link link) {
+        try {
+            return new TcpProxy(target, client -> Optional.of(new TcpProxy.Route(link, link)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    Path dataDir(int port) {
+        return dataDir.resolve("data" + port);
+    }
+
+    ExternalMember process(int member) {
+        return processes.get(member);
     }
 
     /** The arguments with which {@code snapshot restore} creates the first member's directory, before {@link #start}. */
@@ -168,7 +205,7 @@ final class ServerUnderTest implements AutoCloseable {
         retry("the removal", () -> call(clientPorts.getFirst(), ClusterGrpc.getMemberRemoveMethod(), request));
         int port = clientPorts.getLast();
         kill(port);
-        delete(dataDir.resolve("data" + port));
+        delete(dataDir(port));
     }
 
     /** Repeats a call that a cluster rejects until a new member is in sync. */
@@ -268,7 +305,7 @@ final class ServerUnderTest implements AutoCloseable {
     }
 
     /** Waits until the member accepts a Put; with TLS, until its port is open. */
-    private void awaitServing(int member) {
+    void awaitServing(int member) {
         Polling.await(name + " serves", TIMEOUT, Duration.ofMillis(20), () -> {
             checkAlive();
             return Optional.of(clientPorts.get(member)).filter(port -> Ports.isOpen(port) && (tls || acceptsPut(port)));
@@ -393,6 +430,7 @@ final class ServerUnderTest implements AutoCloseable {
     @Override
     public void close() throws IOException {
         processes.forEach(ExternalMember::close);
+        for (var proxy : proxies.values()) proxy.close();
         delete(dataDir);
     }
 }
