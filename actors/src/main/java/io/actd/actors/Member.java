@@ -1,5 +1,6 @@
 package io.actd.actors;
 
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ServiceStatus;
 import io.actd.actors.api.ServiceStatus.Phase;
@@ -235,6 +236,7 @@ case FilesOpened(var opened) -> catchingUp(spawnActors(facade, opened));
             when stop.cause() == Cause.REMOVED -> exit(exitCause == null ? removal() : exitCause);
             case RoleChanged(var raft) -> onRoleChanged(actors, raft);
             case SpaceChecked(var shortage) -> onSpaceChecked(actors, shortage);
+            case Degraded(var degradation) -> onDegraded(actors, degradation);
             default -> inAnyPhase(command);
         };
     }
@@ -248,7 +250,6 @@ case FilesOpened(var opened) -> catchingUp(spawnActors(facade, opened));
                 return exit(new StartRejectedException(stop));
             }
             case FromStartDriver(StartDriver.NotReady(var reason)) -> publish(now -> now.withNotReadyReason(reason));
-            case Degraded(var degradation) -> publish(now -> now.withDegradation(degradation));
             case AwaitsHandover(boolean waits) -> publish(now -> now.withAwaitsHandover(waits));
             case ToStartDriver(var message) when startDriver != null -> startDriver.tell(message);
             case PrepareStop(var replyTo) -> replyTo.tell(Done.getInstance());
@@ -334,6 +335,12 @@ case FilesOpened(var opened) -> catchingUp(spawnActors(facade, opened));
     private Behavior<Command> onSpaceChecked(MemberActors actors, @Nullable SpaceShortage shortage) {
         if (!Objects.equals(shortage, status.get().shortage())) publish(now -> now.withShortage(shortage));
         actors.facade.notifyIfOutOfService();
+        return Behaviors.same();
+    }
+
+    private Behavior<Command> onDegraded(MemberActors actors, ServiceStatus.@Nullable Degradation degradation) {
+        actors.facade.listener().onEvent(new MemberEvent.DegradationChanged(degradation));
+        publish(now -> now.withDegradation(degradation));
         return Behaviors.same();
     }
 

@@ -21,6 +21,7 @@ public record GrpcStatus(int code, String message, long retryAfterMillis) {
     public static final int RESOURCE_EXHAUSTED = 8;
     public static final int UNIMPLEMENTED = 12;
     public static final int INTERNAL = 13;
+    public static final int UNAVAILABLE = 14;
     public static final int UNAUTHENTICATED = 16;
 
     /** The names of the status codes as grpc-go spells them, indexed by code. */

@@ -22,6 +22,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entry for every request of a member, whatever transport it came from. It runs {@link CallSteps} for each request, and holds what
@@ -50,6 +51,7 @@ public final class RequestProcessor {
 
     private final Set<Call> endless = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
+    private volatile @Nullable GrpcStatus drainStatus;
 
     /** @param listeners see the calls of clients, in this order */
     public RequestProcessor(
@@ -291,6 +293,18 @@ public final class RequestProcessor {
         endless.add(call);
         call.onClose(() -> endless.remove(call));
         if (stopped) call.fail(EtcdError.STOPPED);
+        else failIfDraining(call);
+    }
+
+    private void failIfDraining(Call call) {
+        var status = drainStatus;
+        if (status != null && !call.caller().equals(self)) call.fail(new RpcException(status));
+    }
+
+    /** Fails the endless streams and blocking calls of clients with this status, including later ones, until it is set to null. */
+    public void setDrainStatus(@Nullable GrpcStatus status) {
+        drainStatus = status;
+        endless.forEach(this::failIfDraining);
     }
 
     /** Fails all endless streams and all blocking calls with {@code etcdserver: server stopped} (spec W-33). */

@@ -5,6 +5,7 @@ import io.actd.protocol.api.Member;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.raft.Entry;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Something that has happened to a member, as a {@link MemberListener} receives it. All events are rare: ordinary reads and writes
@@ -38,6 +39,9 @@ public sealed interface MemberEvent {
 
     /** The member tries to hand over its leadership. The attempt may fail, for example if the member does not lead any more. */
     record TransferStarted(TransferReason reason) implements MemberEvent {}
+
+    /** The member sends its clients to the other members, or with null no longer does so. */
+    record DegradationChanged(ServiceStatus.@Nullable Degradation degradation) implements MemberEvent {}
 
     /** A configuration change was applied. It may have left the members as they were {@code before}. */
     record ConfChangeApplied(Entry entry, List<Member> before) implements MemberEvent {}

@@ -56,7 +56,17 @@ public record ServiceStatus(
      * @param reason for example {@code it is far behind the other members}
      * @param hung whether its store makes no progress at all, so that it is not alive either
      */
-    public record Degradation(String reason, boolean hung) {}
+    public record Degradation(String reason, boolean hung) {
+        /** Returns the text of the error for clients and health checks. */
+        public String message() {
+            return "actd: this member is degraded, because " + reason + ": use another member";
+        }
+    }
+
+    /** Returns whether the member rejects its clients, or sends them to the other members. */
+    public boolean isOutOfService() {
+        return error() != null || degradation != null;
+    }
 
     /** Returns the error for clients while the member is out of service; otherwise null. */
     public @Nullable EtcdError error() {

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class StatusExchange {
     private static final String CORRUPT = "its store is corrupt";
+    private static final String DEGRADED = "degraded, because ";
 
     private final MemberApi member;
     private final MemberConfig.Reconfiguration config;
@@ -53,6 +54,16 @@ public final class StatusExchange {
         return hasResponded(status) && !status.getProblem().equals(CORRUPT);
     }
 
+    /** Returns whether the member's only problem is that it is much slower than the others. */
+    public static boolean isDegraded(MemberStatus status) {
+        return status.getProblem().startsWith(DEGRADED);
+    }
+
+    /** Returns whether the member could serve if another one left. A degraded member still votes, and then takes its clients back. */
+    public static boolean canServe(MemberStatus status) {
+        return status.getProblem().isEmpty() || isDegraded(status);
+    }
+
     private MemberStatus ownStatus() {
         var status = member.serviceStatus();
         return MemberStatus.newBuilder()
@@ -73,12 +84,12 @@ public final class StatusExchange {
         if (status.storeFault() == StoreFault.AWAITS_REPAIR) return "its next entry needs a corrupt record";
         var shortage = status.shortage();
         if (shortage != null) return shortage.reason();
-        if (status.degradation() != null) return status.degradation().reason();
+        var degradation = status.degradation();
         return member.state().alarms().active(AlarmType.NONE).stream()
                 .filter(alarm -> alarm.getMemberID() == member.memberId())
                 .map(alarm -> "alarm " + alarm.getAlarm())
                 .findFirst()
-                .orElse("");
+                .orElse(degradation == null ? "" : DEGRADED + degradation.reason());
     }
 
     private static MemberStatus reported(MemberStatus status) {

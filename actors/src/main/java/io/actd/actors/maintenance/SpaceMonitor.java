@@ -195,10 +195,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
     /** Voters that run short at the same moment may all leave. Each then sees the problems of the others at its next poll. */
     private void onPolled(DiskSpace space, Map<Long, MemberStatus> voters) {
         var healthy = Maps.filterValues(
-                voters,
-                status -> StatusExchange.hasResponded(status)
-                        ? status.getProblem().isEmpty()
-                        : starting);
+                voters, status -> StatusExchange.hasResponded(status) ? StatusExchange.canServe(status) : starting);
         boolean dispensable = healthy.size() >= member.state().membership().quorum();
         leftBehind |= dispensable && !starting && member.serviceStatus().shortage() != null;
         react(space, dispensable);

@@ -4,6 +4,7 @@ import static io.actd.extensions.doctor.Findings.duration;
 import static io.actd.extensions.doctor.Findings.quoted;
 
 import com.google.protobuf.ByteString;
+import io.actd.actors.api.TransferReason;
 import io.actd.extensions.timetravel.MassDelete;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.api.AlarmType;
@@ -13,6 +14,7 @@ import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.extension.MetricSample;
 import io.actd.protocol.peer.PeerProto.MemberReport;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
 /** The checks of the cluster as a whole. */
@@ -24,12 +26,21 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
     private static final Duration COMPACTION_PERIOD = Duration.ofHours(1);
     private static final Duration MAX_BACKUP_AGE = Duration.ofMinutes(15);
 
+    private static final Map<TransferReason, String> SLOW_LEADER_ADVICE = Map.of(
+            TransferReason.SLOW_CPU, "Raise the CPU limit of the former leader, or reduce the load of its host.",
+            TransferReason.SLOW_WAL, "Check the disk of the former leader's WAL, and stop whatever else uses it.",
+            TransferReason.SLOW_STORE,
+                    "Check the disk of the former leader's data directory, and stop whatever else uses it.",
+            TransferReason.SLOW_LINKS,
+                    "Check the network of the former leader. If it is in a distant region, nothing needs to be done.");
+
     void run() {
         quorum();
         voters();
         secondCluster();
         alarms();
         elections();
+        slowLeader();
         cluster.massDeletes().forEach(this::massDelete);
         compaction();
         backup();
@@ -177,6 +188,7 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                 .toList();
         long count = cluster.recent(ClusterEvent.Kind.ELECTION, ELECTION_PERIOD)
                 .filter(election -> election.getFailure() || afterLoss.contains(election.getId()))
+                .filter(election -> slowLeaderAdvice(election).isEmpty()) // a longer timeout would not help
                 .count();
         if (count < FREQUENT_ELECTIONS) return;
         found.add("frequent-elections", "The leader changes often")
@@ -186,6 +198,24 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                         "Look for crashes, slow disks, packet loss and a lack of CPU. If pauses are unavoidable, restart all members with a longer timeout.")
                 .addCommands("actd FLAGS --election-timeout="
                         + Math.min(50_000, 2 * cluster.electionTimeout().toMillis()));
+    }
+
+    private void slowLeader() {
+        cluster.recent(ClusterEvent.Kind.ELECTION, ELECTION_PERIOD)
+                .filter(election -> slowLeaderAdvice(election).isPresent())
+                .findFirst()
+                .ifPresent(last -> found.add("slow-leader", "A slow leader has handed over")
+                        .setEvidence(last.getCause() + ". That was "
+                                + duration(cluster.unixMillis() - last.getUnixMillis()) + " ago.")
+                        .setAdvice(slowLeaderAdvice(last).orElseThrow()));
+    }
+
+    /** Returns nothing unless the election followed the handover of a slow leader. */
+    private static Optional<String> slowLeaderAdvice(ClusterEvent election) {
+        return SLOW_LEADER_ADVICE.entrySet().stream()
+                .filter(advice -> election.getCause().endsWith(advice.getKey().text()))
+                .map(Map.Entry::getValue)
+                .findAny();
     }
 
     /** Nothing is urgent here, so no compaction is advised that would end the chance to undo a recent mistake. */

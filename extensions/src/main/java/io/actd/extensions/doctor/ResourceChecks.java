@@ -3,6 +3,7 @@ package io.actd.extensions.doctor;
 import static io.actd.extensions.doctor.Findings.duration;
 import static io.actd.extensions.doctor.Findings.quoted;
 
+import io.actd.actors.cluster.StatusExchange;
 import io.actd.actors.corruption.StoreRepairer;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.extension.ClientActivityResponse;
@@ -32,7 +33,8 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
     void run() {
         var report = cluster.of(member).report();
         var resources = report.getResources();
-        service();
+        if (StatusExchange.isDegraded(member)) degradation();
+        else service();
         damage(resources);
         fsyncs(report);
         store(resources);
@@ -44,6 +46,17 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
 
     private String name() {
         return cluster.name(member);
+    }
+
+    private void degradation() {
+        found.add("degraded-member", name() + " sends its clients to the other members")
+                .setCritical(true)
+                .setEvidence("It is " + member.getProblem() + ".")
+                .setAdvice(
+                        "Check its CPU limit, the load of its host, the disk of its data directory and its network. "
+                                + "It serves again by itself once it keeps up. If its store hangs, repair the disk and restart it.")
+                .addCommands("vmstat 1 5")
+                .addCommands("iostat -x 1 5");
     }
 
     private void service() {

@@ -3,6 +3,7 @@ package io.actd.extensions.timeline;
 import com.google.common.base.Ascii;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.ReadApi;
+import io.actd.actors.api.ServiceStatus.Degradation;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.ServerVersion;
@@ -20,6 +21,7 @@ import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.statemachine.operation.AuthInfo;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the events of a member into sentences for its {@link RecentHistory}. Any user may read these sentences, so they name no client.
@@ -58,6 +60,7 @@ final class EventRecorder {
             case MemberEvent.LeaderDown() -> elections.onLeaderDown();
             case MemberEvent.ElectionStarted(var term, var isTransfer) -> elections.onCampaign(term, isTransfer);
             case MemberEvent.TransferStarted(var reason) -> elections.onTransfer(reason);
+            case MemberEvent.DegradationChanged(var degradation) -> recordDegradation(degradation);
             case MemberEvent.ConfChangeApplied(var entry, var before) -> recordConfChange(entry, before);
             case MemberEvent.AlarmApplied(var entry) -> recordAlarm(entry);
             case MemberEvent.Compacted(var entry) -> recordCompaction(entry);
@@ -92,6 +95,18 @@ final class EventRecorder {
         elections.handover().ifPresent(lastMessage::addEvents);
         lastMessage.addEvents(history.addEvent(
                 event(Kind.PROCESS, name(state, history.memberId()) + " stopped", "graceful shutdown")));
+    }
+
+    private void recordDegradation(@Nullable Degradation degradation) {
+        var name = name(state, history.memberId());
+        history.addEvent(
+                degradation == null
+                        ? event(
+                                Kind.PROCESS,
+                                name + " was no longer degraded",
+                                "it kept up again, or the others could not take its clients")
+                        : event(Kind.PROCESS, name + " sent its clients to the other members", degradation.reason())
+                                .setFailure(true));
     }
 
     private void recordCompaction(Entry entry) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.actors.api.TransferReason;
 import io.actd.extensions.timeline.Observation;
 import io.actd.extensions.timetravel.MassDelete;
 import io.actd.protocol.api.AlarmType;
@@ -225,6 +226,17 @@ class DiagnosisTest {
         expect();
         events.addAll(Collections.nCopies(3, election.setFailure(true).build()));
         expect("frequent-elections");
+    }
+
+    @Test
+    void slowLeaders_areReportedOnceWithoutAdvisingALongerTimeout() {
+        var election = ClusterEvent.newBuilder()
+                .setKind(ClusterEvent.Kind.ELECTION)
+                .setFailure(true)
+                .setCause("m2 handed over, because " + TransferReason.SLOW_CPU.text());
+        events.addAll(Collections.nCopies(3, election.build()));
+        expect("slow-leader");
+        assertTrue(findings(true).get(0).getAdvice().contains("CPU limit"));
     }
 
     @Test

@@ -17,7 +17,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Builds JSON responses with the headers that grpc-gateway sets. */
-final class JsonResponses {
+public final class JsonResponses {
     private static final HttpResponse OK =
             HttpResponse.create().addHeader(RawHeader.create("Grpc-Metadata-Content-Type", "application/grpc"));
     private static final HttpHeader TRAILER = RawHeader.create("Trailer", "Grpc-Trailer-Content-Type");
@@ -44,7 +44,8 @@ final class JsonResponses {
                 .withEntity(HttpEntities.createChunked(ContentTypes.NO_CONTENT_TYPE, Source.empty()));
     }
 
-    static HttpResponse failed(GrpcStatus status, boolean trailers) {
+    /** Returns the response to a unary call that has failed. */
+    public static HttpResponse failed(GrpcStatus status, boolean trailers) {
         var json = JsonWriter.status(status);
         var response = failed(status);
         if (!trailers) return response.withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, json));

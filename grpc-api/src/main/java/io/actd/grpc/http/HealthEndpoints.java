@@ -14,6 +14,7 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.protobuf.Message;
+import io.actd.actors.api.ServiceStatus.Degradation;
 import io.actd.actors.api.ServiceStatus.StoreFault;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.EtcdError;
@@ -28,6 +29,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -43,12 +45,15 @@ import org.slf4j.LoggerFactory;
  * OP-72). With {@code serializable=true} it is a liveness probe, which passes without a leader and therefore without client ports.
  *
  * <p>{@code /livez} and {@code /readyz} run all their checks, even if one fails, or a single one (spec OP-73). Without a leader
- * {@code /readyz} takes as long as a linearizable read may wait (spec OP-74). While a client port is closed or the member is out of space,
- * every path under {@code /readyz} fails, whichever checks it includes.
+ * {@code /readyz} takes as long as a linearizable read may wait (spec OP-74). While a client port is closed or the member is out of space
+ * or degraded, every path under {@code /readyz} fails, whichever checks it includes.
  */
 record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSupplier serving) {
     private static final Logger log = LoggerFactory.getLogger(HealthEndpoints.class);
     private static final String NOT_SERVING = "not accepting client connections";
+
+    /** Nothing else ends a local read of a disk that hangs. This is the default request timeout (spec OP-61). */
+    private static final long LOCAL_READ_TIMEOUT_SECONDS = 7;
 
     /** A check that etcd lacks. It is listed among the others only if it fails, so that a healthy member responds as etcd does. */
     private static final String MEMBERSHIP = "membership";
@@ -95,6 +100,8 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         if (!serializable && !info.hasLeader()) return completedFuture("RAFT NO LEADER");
         if (!serializable && info.service().shortage() != null)
             return completedFuture(EtcdError.MEMBER_NO_SPACE.text());
+        var degradation = info.service().degradation();
+        if (degradation != null) return completedFuture(failure(degradation, serializable));
         return read(serializable).thenApply(error -> {
             if (!error.isEmpty()) return "RANGE ERROR:" + error;
             return serializable || serving.getAsBoolean() ? "" : NOT_SERVING;
@@ -142,6 +149,8 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         var shortage = processor.info().service().shortage();
         if (type.equals("readyz") && !serving.getAsBoolean()) errors.put("client_listeners", NOT_SERVING);
         if (type.equals("readyz") && shortage != null) errors.put("space", shortage.reason());
+        var degradation = processor.info().service().degradation();
+        if (type.equals("readyz") && degradation != null) errors.put("degradation", degradation.reason());
         var lines = new StringBuilder();
         errors.forEach((name, error) ->
                 lines.append(error.isEmpty() ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + error + "\n"));
@@ -168,9 +177,19 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         if (service.storeFault() != null)
             return completedFuture(
                     serializable ? "" : Objects.requireNonNull(service.error()).text());
-        return processor
+        var degradation = service.degradation();
+        if (degradation != null) return completedFuture(failure(degradation, serializable));
+        var error = processor
                 .call(new HealthRead(serializable), 0, Message.class)
                 .handle((response, failure) ->
                         failure == null ? "" : RpcException.of(failure).status().message());
+        return serializable
+                ? error.completeOnTimeout(EtcdError.TIMEOUT.text(), LOCAL_READ_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                : error;
+    }
+
+    /** A restart would only put a member that is merely slow further behind, so such a member is alive. */
+    private static String failure(Degradation degradation, boolean liveness) {
+        return liveness && !degradation.hung() ? "" : degradation.message();
     }
 }

@@ -98,6 +98,9 @@ record HealthService(RequestProcessor processor, Caller caller, BooleanSupplier 
         @Override
         public CompletionStage<HealthCheckResponse> execute(Call call) {
             if (namesService()) throw new RpcException(new GrpcStatus(GrpcStatus.NOT_FOUND, "unknown service"));
+            var degradation = health.processor.info().service().degradation();
+            if (degradation != null)
+                throw new RpcException(new GrpcStatus(GrpcStatus.UNAVAILABLE, degradation.message()));
             return CompletableFuture.completedFuture(
                     response(health.serving.getAsBoolean() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING));
         }

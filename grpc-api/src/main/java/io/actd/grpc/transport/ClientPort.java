@@ -265,11 +265,16 @@ public final class ClientPort {
         if (draining.compareAndSet(false, true) && !loops.isShuttingDown()) {
             listener.close().addListener(unbound -> {
                 connections.newCloseFuture().addListener(drained -> close());
-                connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(Event.SHUTDOWN));
+                drainConnections();
                 clientsNotified.complete(Done.getInstance());
             });
         }
         return clientsNotified.applyToEither(closed, done -> done);
+    }
+
+    /** Closes each open connection after its last response. Its client learns that before any response that is written later. */
+    public void drainConnections() {
+        connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(Event.SHUTDOWN));
     }
 
     /** Drains the port, and closes the connections that are still open after {@code grace}. */

@@ -208,7 +208,8 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
-        if (event == ClientPort.Event.SHUTDOWN) shutdown = Http2Shutdown.start(this, context, client);
+        if (event == ClientPort.Event.SHUTDOWN && shutdown == null)
+            shutdown = Http2Shutdown.start(this, context, client);
     }
 
     @Override

@@ -59,8 +59,8 @@ final class MemberGauges {
     private void registerMembershipGauges() {
         registerGauge(
                 "actd_out_of_service",
-                "Whether this member rejects clients because it is corrupt, installs a large snapshot, or is out of space.",
-                m -> m.serviceError() == null ? 0 : 1);
+                "Whether this member rejects clients because it is corrupt or degraded, installs a large snapshot, or is out of space.",
+                m -> m.serviceStatus().isOutOfService() ? 1 : 0);
         registerGauge(
                 "actd_store_damaged_records",
                 "Damaged records that are not repaired yet, up to 4096.",

@@ -48,6 +48,8 @@ public record StatusReport(StatusRequest request, boolean asksForRequestIds) imp
         if (!raft.hasLeader()) response.addErrors(EtcdError.NO_LEADER.text());
         var error = call.member().serviceError();
         if (error != null) response.addErrors(error.text());
+        var degradation = call.member().serviceStatus().degradation();
+        if (degradation != null) response.addErrors(degradation.message());
         for (var alarm : state.alarms().active(AlarmType.NONE)) {
             long id = alarm.getMemberID();
             response.addErrors(

@@ -1,0 +1,137 @@
+package io.actd.multijvm.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.protobuf.ByteString;
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.server.ExternalCommand;
+import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.multijvm.server.Servers;
+import io.actd.persistence.testkit.FailpointSchedule;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.PutRequest;
+import io.actd.testkit.Etcd;
+import io.actd.testkit.ExternalMember;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** etcd's Go client and kube-apiserver leave a member whose store falls behind (docs/operations/slow-members.md). */
+@Tag("fault")
+class DegradedMemberIT {
+    @RegisterExtension
+    final Servers servers = new Servers();
+
+    private Path trigger;
+    private Members<ServerProcess> cluster;
+    private ServerProcess slow;
+
+    @BeforeEach
+    void start() {
+        assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd keeps the clients of a slow member");
+        var triggers = servers.newDirectory();
+        var configs = servers.configureCluster(ServerUnderTest.ACTD, 3).stream()
+                .map(config -> config.withEnvironment(
+                        FailpointSchedule.environment("actor-applier=sleep(5000)@" + triggers.resolve(config.name()))));
+        cluster = Members.start(servers, configs.toList());
+        slow = cluster.follower();
+        trigger = triggers.resolve(slow.name());
+    }
+
+    @Test
+    void goClient_resumesItsWatchAndKeepsItsLeaseOnTheOtherMembers() throws IOException {
+        cluster.members().forEach(member -> Await.retry("a first write", () -> member.put("load", "")));
+        var lease = etcdctl("lease grant 60").split(" ", -1)[1];
+        var others = cluster.members().stream().filter(member -> member != slow).toList();
+        others.forEach(ServerProcess::pause); // so that the streams begin on the slow member
+        try (var watch = launchEtcdctl("watch k --rev=1");
+                var keepAlive = launchEtcdctl("lease keep-alive " + lease)) {
+            Await.pollSlowly(
+                    "the watch has begun",
+                    () -> Tools.get(slow.config().clientUrl() + "/metrics").filter(metrics -> metrics.lines()
+                            .anyMatch(
+                                    line -> line.matches("grpc_server_started_total.*etcdserverpb.Watch.* [1-9].*"))));
+            others.forEach(ServerProcess::resume);
+            degrade();
+            for (int i = 0; i < 10; i++) assertEquals("OK\n", etcdctl("put k value-" + i + " --lease=" + lease));
+            watch.log().await("value-9", Await.TIMEOUT);
+            int renewals = keepAlive.log().all().size();
+            Await.until(
+                    "a renewal",
+                    () -> keepAlive.log().all().stream().skip(renewals).anyMatch(line -> line.contains("keepalived")));
+
+            var doctor = ExternalCommand.run(
+                    List.of("../bin/actdctl", "--endpoints=" + slow.endpoint(), "doctor"), Map.of(), "");
+            assertTrue(doctor.all().contains("[degraded-member]"), doctor.all());
+            recover();
+            assertEquals("value-9", slow.get("k"));
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void kubeApiServer_continuesOnTheOtherMembers() throws IOException {
+        var urls = cluster.members().stream()
+                .map(member -> member.config().clientUrl())
+                .collect(Collectors.joining(","));
+        try (var api = new KubeApiServer(servers.newDirectory(), urls)) {
+            degrade();
+            for (int i = 0; i < 6; i++) api.kubectl("create", "configmap", "map-" + i);
+            Await.pollSlowly("the watch cache has the last object", () -> Optional.of(
+                            api.kubectl("get", "--raw=/api/v1/configmaps?resourceVersion=0"))
+                    .filter(list -> list.contains("map-5")));
+            var metrics = Tools.get(slow.config().clientUrl() + "/metrics").orElseThrow();
+            assertTrue(metrics.contains("\nactd_out_of_service 1"), "the member is still degraded");
+            recover();
+            api.kubectl("delete", "configmap", "map-0");
+        }
+    }
+
+    private void degrade() throws IOException {
+        Files.createFile(trigger);
+        var healthy = cluster.members().stream()
+                .filter(member -> member != slow)
+                .findAny()
+                .orElseThrow();
+        var put =
+                PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("load")).build();
+        Await.pollSlowly("the member is degraded", () -> {
+            for (int i = 0; i < 10; i++) healthy.tryCall(KVGrpc.getPutMethod(), put);
+            return slow.log().find(line -> line.contains("this member sends its clients"));
+        });
+    }
+
+    private void recover() throws IOException {
+        Files.delete(trigger);
+        Await.pollSlowly("the member is ready", () -> Tools.get(slow.config().clientUrl() + "/readyz"));
+        slow.awaitStatus();
+    }
+
+    private List<String> etcdctlCommand(String arguments) {
+        var command = new ArrayList<>(List.of(Etcd.binary("etcdctl"), "--endpoints=" + cluster.endpoints()));
+        command.addAll(List.of(arguments.split(" ")));
+        return command;
+    }
+
+    private String etcdctl(String arguments) {
+        return Tools.output(ExternalCommand.run(etcdctlCommand(arguments), Map.of(), ""));
+    }
+
+    private ExternalMember launchEtcdctl(String arguments) {
+        var log = servers.newDirectory().resolve("etcdctl.log");
+        return new ExternalMember(etcdctlCommand(arguments), Map.of("ETCDCTL_DIAL_TIMEOUT", "60s"), log);
+    }
+}

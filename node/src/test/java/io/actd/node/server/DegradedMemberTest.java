@@ -1,0 +1,268 @@
+package io.actd.node.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.actd.node.config.NodeConfig;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.health.HealthCheckRequest;
+import io.actd.protocol.health.HealthCheckResponse;
+import io.actd.protocol.health.HealthGrpc;
+import io.actd.testkit.MemberFlags;
+import io.actd.testkit.Polling;
+import io.actd.testkit.Ports;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clients leave a member that is much slower than the others, and return when it keeps up (docs/operations/slow-members.md). */
+@Tag("slow")
+@Timeout(300)
+class DegradedMemberTest {
+    private static final String APPLIER = "actor-applier";
+    private static final String FLUSH = "backend-before-flush";
+    private static final String KEY = "{\"key\":\"aw==\"}";
+    private static final String BEHIND = "its store is far behind";
+
+    private record Running(Node node, Failpoints failpoints, String url) {}
+
+    @TempDir
+    Path dir;
+
+    /** The leader comes first. */
+    private final List<Running> members = new ArrayList<>();
+
+    private final List<Runnable> cleanups = new ArrayList<>();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    @AfterEach
+    void stop() {
+        cleanups.forEach(Runnable::run);
+        http.shutdownNow();
+        members.forEach(member -> member.node.stop());
+    }
+
+    @Test
+    void laggingFollower_sendsItsClientsAwayAndTakesThemBackRepeatedly() throws Exception {
+        start(true);
+        var slow = members.get(1);
+        var channel = connect(slow);
+        var health = HealthGrpc.newBlockingStub(channel);
+        var check = HealthCheckRequest.getDefaultInstance();
+        for (int round = 0; round < 2; round++) {
+            var statuses = health.withWaitForReady().watch(check);
+            assertEquals(
+                    HealthCheckResponse.ServingStatus.SERVING, statuses.next().getStatus());
+            var watch = http.send(
+                    request(slow, "/v3/watch", "{\"create_request\":" + KEY + "}"),
+                    HttpResponse.BodyHandlers.ofInputStream());
+
+            var repair = hang(slow, APPLIER);
+            awaitStatus(slow, "/v3/unknown", 503);
+            assertContains(BEHIND, assertUnavailable(statuses::next));
+            assertContains(BEHIND, new String(watch.body().readAllBytes(), UTF_8));
+            assertUnavailable(() -> health.check(check));
+            assertNotEquals(ConnectivityState.READY, channel.getState(false));
+            assertServesOnlyItsStatus(slow);
+
+            repair.run();
+            awaitStatus(slow, "/v3/unknown", 404);
+            assertResponse(200, "ok", send(slow, "/readyz", ""));
+            assertResponse(200, "revision", send(slow, "/v3/kv/put", KEY));
+        }
+        assertResponse(200, "was no longer degraded", diagnose(slow));
+    }
+
+    private void assertServesOnlyItsStatus(Running slow) {
+        assertResponse(503, BEHIND, send(slow, "/v3/kv/put", KEY));
+        for (var path : List.of("/readyz", "/readyz/non_learner", "/health"))
+            assertResponse(503, BEHIND, send(slow, path, ""));
+        for (var path : List.of("/livez", "/health?serializable=true", "/version"))
+            assertResponse(200, "", send(slow, path, ""));
+        assertResponse(200, "\nactd_out_of_service 1", send(slow, "/metrics", ""));
+        assertResponse(200, BEHIND, send(slow, "/v3/maintenance/status", "{}"));
+        assertResponse(200, "degraded-member", diagnose(slow));
+        assertResponse(200, "sent its clients to the other members", diagnose(slow));
+    }
+
+    @Test
+    void lockWaiter_isSentAwayAndKeepsItsKey() throws Exception {
+        start(true);
+        var leader = members.get(0);
+        var slow = members.get(1);
+        for (int lease = 1; lease <= 2; lease++) send(leader, "/v3/lease/grant", "{\"TTL\":600,\"ID\":" + lease + "}");
+        send(leader, "/v3/lock/lock", "{\"name\":\"bA==\",\"lease\":1}");
+        var waiter = http.sendAsync(
+                request(slow, "/v3/lock/lock", "{\"name\":\"bA==\",\"lease\":2}"),
+                HttpResponse.BodyHandlers.ofString());
+        var queue = "{\"key\":\"bA==\",\"range_end\":\"bQ==\"}";
+        awaitWhileWriting(
+                "two keys", () -> send(slow, "/v3/kv/range", queue).body().contains("\"count\":\"2\""));
+
+        var repair = hang(slow, APPLIER);
+        awaitWhileWriting("the end of the call", waiter::isDone);
+        assertResponse(503, BEHIND, waiter.join());
+        repair.run();
+        awaitStatus(slow, "/v3/unknown", 404);
+        assertResponse(200, "\"count\":\"2\"", send(slow, "/v3/kv/range", queue));
+    }
+
+    @Test
+    void leaderWithHangingStore_handsOverAndIsNotAlive() throws Exception {
+        start(true);
+        var slow = members.get(0);
+        Collections.rotate(members, 1);
+        var repair = hang(slow, FLUSH);
+        awaitStatus(slow, "/livez", 503);
+        assertResponse(503, "its store hangs", send(slow, "/health?serializable=true", ""));
+        assertResponse(200, "slow-leader", diagnose(slow));
+        repair.run();
+        awaitStatus(slow, "/readyz", 200);
+    }
+
+    @Test
+    void secondSlowMember_bringsTheClientsBack() throws Exception {
+        start(true);
+        hang(members.get(1), APPLIER);
+        awaitStatus(members.get(1), "/v3/unknown", 503);
+        hang(members.get(2), APPLIER);
+        awaitStatus(members.get(1), "/v3/unknown", 404);
+        assertKeepsItsClients(members.get(2));
+        assertKeepsItsClients(members.get(1));
+    }
+
+    @Test
+    void avoidanceIsOff_slowMemberKeepsItsClients() throws Exception {
+        start(false);
+        hang(members.get(1), APPLIER);
+        assertKeepsItsClients(members.get(1));
+    }
+
+    private void assertKeepsItsClients(Running slow) {
+        var member = slow.node.member();
+        awaitWhileWriting("a lag of ten election timeouts", () -> {
+            var report = member.connections().healthOf(member.memberId());
+            return report != null && report.getStoreMillis() > 5000;
+        });
+        assertNull(member.serviceStatus().degradation());
+        var read = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("absent"))
+                .setSerializable(true);
+        assertEquals(
+                0, KVGrpc.newBlockingStub(connect(slow)).range(read.build()).getCount());
+    }
+
+    private void start(boolean avoidsSlowMembers) throws Exception {
+        var peers = Arrays.stream(Ports.free(3))
+                .mapToObj(port -> "http://127.0.0.1:" + port)
+                .toList();
+        var cluster = "m0=" + peers.get(0) + ",m1=" + peers.get(1) + ",m2=" + peers.get(2);
+        var starts = new ArrayList<Future<Running>>();
+        try (var threads = Executors.newCachedThreadPool()) {
+            for (int i = 0; i < peers.size(); i++) {
+                var url = "http://127.0.0.1:" + Ports.free();
+                var flags = MemberFlags.of("m" + i, dir.resolve("m" + i), url, peers.get(i), cluster);
+                flags.put("election-timeout", "500");
+                flags.put("avoid-slow-members", Boolean.toString(avoidsSlowMembers));
+                var failpoints = new Failpoints();
+                failpoints.arm(APPLIER, name -> {}); // otherwise the actors have no failpoints
+                starts.add(threads.submit(() -> new Running(
+                        Node.start(NodeConfig.parse(flags), failpoints, (exit, reason) -> {}), failpoints, url)));
+            }
+        }
+        for (var start : starts) members.add(start.get());
+        var leader = Polling.await("a leader", Duration.ofMinutes(1), () -> members.stream()
+                .filter(member -> member.node.isLeader())
+                .findAny());
+        Collections.swap(members, 0, members.indexOf(leader));
+    }
+
+    /** Returns the action that ends the fault. */
+    private Runnable hang(Running member, String failpoint) {
+        var repaired = new CompletableFuture<Boolean>();
+        member.failpoints.arm(failpoint, name -> repaired.join());
+        cleanups.add(() -> repaired.complete(true));
+        return cleanups.getLast();
+    }
+
+    private ManagedChannel connect(Running member) {
+        var channel = NettyChannelBuilder.forAddress(
+                        "127.0.0.1", URI.create(member.url).getPort())
+                .usePlaintext()
+                .build();
+        cleanups.add(channel::shutdownNow);
+        return channel;
+    }
+
+    private void awaitWhileWriting(String what, BooleanSupplier condition) {
+        Polling.await(what, Duration.ofMinutes(1), Duration.ofMillis(200), () -> {
+            send(members.getFirst(), "/v3/kv/put", KEY);
+            return Optional.of(what).filter(same -> condition.getAsBoolean());
+        });
+    }
+
+    private void awaitStatus(Running member, String path, int status) {
+        awaitWhileWriting(status + " from " + path, () -> send(member, path, "").statusCode() == status);
+    }
+
+    private HttpResponse<String> diagnose(Running member) {
+        return send(member, "/v3/actd/diagnose", "{}");
+    }
+
+    private HttpResponse<String> send(Running member, String path, String body) {
+        return http.sendAsync(request(member, path, body), HttpResponse.BodyHandlers.ofString())
+                .join();
+    }
+
+    /** Returns a GET request if the body is empty. */
+    private static HttpRequest request(Running member, String path, String body) {
+        var request = HttpRequest.newBuilder(URI.create(member.url + path));
+        return (body.isEmpty() ? request : request.POST(HttpRequest.BodyPublishers.ofString(body))).build();
+    }
+
+    private static String assertUnavailable(Executable call) {
+        var status = assertThrows(StatusRuntimeException.class, call).getStatus();
+        assertEquals(Status.Code.UNAVAILABLE, status.getCode());
+        return status.toString();
+    }
+
+    private static void assertResponse(int status, String text, HttpResponse<String> response) {
+        assertEquals(status, response.statusCode(), response.body());
+        assertContains(text, response.body());
+    }
+
+    private static void assertContains(String expected, String text) {
+        assertTrue(text.contains(expected), text);
+    }
+}
