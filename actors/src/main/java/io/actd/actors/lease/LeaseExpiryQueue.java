@@ -142,7 +142,7 @@ final class LeaseExpiryQueue {
             order.remove(lease);
             lease.queued = false;
             if (lease.isExpired(now)) expired.add(flowOf(lease), 1, lease);
-            else enqueue(lease, lease.expiresAt);
+            else enqueue(lease, Math.max(lease.expiresAt, now + 1));
         }
         var polled = new ArrayList<TrackedLease>();
         while (polled.size() < max && !expired.isEmpty()) {

@@ -16,48 +16,66 @@ record LeaseRequestHandler(
         LeaseRevoker revoker,
         MemberMetrics metrics) {
     void onKeepAlive(Lessor.KeepAlive request) {
-        renew(new PendingKeepAlive(request, member.state().store().revision(), false));
+        renew(new PendingKeepAlive(request, member.state().store().revision(), false), null);
     }
 
     void onKeepAliveChecked(Lessor.KeepAliveChecked checked) {
+        var lease = checked.lease();
+        if (lease != null && !lease.renewals.remove(checked.keepAlive())) return; // already rejected
         if (checked.error() != null) {
             checked.keepAlive().request().reject(checked.error());
             return;
         }
         trackIfApplied(checked.keepAlive().leaseId());
-        renew(checked.keepAlive());
+        renew(checked.keepAlive(), lease);
     }
 
     void onCheckpointCleared(Lessor.CheckpointCleared cleared) {
         cleared.lease().clearsInFlight--;
+        if (!cleared.lease().renewals.remove(cleared.keepAlive())) return; // already rejected
         if (cleared.outcome() instanceof Outcome.Failure failure) {
             cleared.keepAlive().reply().complete(failure);
             return;
         }
         cleared.lease().checkpointSeconds = 0;
-        renew(cleared.keepAlive());
+        renew(cleared.keepAlive(), cleared.lease());
     }
 
-    private void renew(PendingKeepAlive keepAlive) {
+    /** Lets the waiting keep-alives go to the next leader, because the store for which they wait may hang. */
+    void rejectRenewals() {
+        var leases = leadership.leases();
+        if (leases == null) return;
+        for (var lease : leases.all()) {
+            lease.renewals.forEach(keepAlive -> keepAlive.request().reject(EtcdError.LEADER_CHANGED));
+            lease.renewals.clear();
+        }
+    }
+
+    /** Takes the next step of a keep-alive. {@code kept} is the lease that it has kept from expiring until now, if any. */
+    private void renew(PendingKeepAlive keepAlive, @Nullable TrackedLease kept) {
         var leases = leadership.leases();
         if (leases == null) {
             keepAlive.request().reject(EtcdError.LEADER_CHANGED);
             return;
         }
         var lease = findApplied(leases, keepAlive.leaseId());
+        var live = lease != null && (lease == kept || !lease.isExpired(leadership.nowMillis())) ? lease : null;
         if (!keepAlive.confirmed() && (lease == null || mayBeStale())) {
             // Any write can grant or revoke an implicit lease.
             var leaseIds = lease == null || lease.isImplicit() ? null : List.of(lease.id);
-            proposer.whenApplied(leaseIds, error -> new Lessor.KeepAliveChecked(keepAlive.asConfirmed(), error));
+            var confirmed = keepAlive.asConfirmed();
+            proposer.whenApplied(leaseIds, error -> new Lessor.KeepAliveChecked(live, confirmed, error));
+            if (live != null) live.renewals.add(confirmed);
         } else if (lease == null) {
             keepAlive.respond(member, 0);
-        } else if (lease.isExpired(leadership.nowMillis())) {
+        } else if (live == null) {
             revoker.awaitRevocation(lease, keepAlive);
         } else if (lease.checkpointSeconds > 0) {
             // Cleared before the response: otherwise the next leader would expire the renewed lease too early.
             lease.clearsInFlight++;
             proposer.clearCheckpoint(
                     leadership.term(), lease, outcome -> new Lessor.CheckpointCleared(lease, keepAlive, outcome));
+            lease.renewals.add(keepAlive);
         } else {
             leases.renew(lease, leadership.nowMillis());
             metrics.leaseRenewed();

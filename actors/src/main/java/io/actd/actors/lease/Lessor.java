@@ -84,9 +84,15 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     /** The result of {@link LessorLeadership#confirm}; {@code error} is null on success. */
     record LeadershipChecked(Object attempt, @Nullable EtcdError error) implements Command {}
 
-    /** The linearizable read for this keep-alive has completed; {@code error} is null on success. */
+    /**
+     * The linearizable read for this keep-alive has completed; {@code error} is null on success.
+     *
+     * @param lease has the keep-alive among its {@link TrackedLease#renewals}; null if it was unknown or expired
+     */
     record KeepAliveChecked(
-            PendingKeepAlive keepAlive, @Nullable EtcdError error) implements Command {}
+            @Nullable TrackedLease lease,
+            PendingKeepAlive keepAlive,
+            @Nullable EtcdError error) implements Command {}
 
     /** The linearizable read for this request has completed; {@code error} is null on success. */
     record TimeToLiveChecked(TimeToLive request, @Nullable EtcdError error) implements Command {}
@@ -234,6 +240,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     }
 
     private void onDemoted() {
+        requests.rejectRenewals();
         var waiters = revoker.drainWaiters();
         leadership.demote();
         waiters.forEach(keepAlive -> keepAlive.request().reject(EtcdError.LEADER_CHANGED));
