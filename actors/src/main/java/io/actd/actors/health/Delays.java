@@ -1,12 +1,14 @@
 package io.actd.actors.health;
 
 import com.google.common.collect.EvictingQueue;
+import com.google.common.collect.Ordering;
 import io.actd.actors.member.MemberApi;
 import io.actd.protocol.peer.PeerProto.Health;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.ToIntFunction;
 
 /** Measures the delays of one member. Each is taken from several samples, so that a single pause does not count. Not thread-safe. */
 final class Delays {
@@ -33,6 +35,7 @@ final class Delays {
     private final HealthMonitor.Dependencies dependencies;
     private final MemberApi member;
     private final Queue<Long> cpu = EvictingQueue.create(SAMPLES);
+    private final Queue<Long> longerCpu = EvictingQueue.create(2 * SAMPLES);
     private final Queue<Long> wal = EvictingQueue.create(SAMPLES);
     private final Queue<Long> store = EvictingQueue.create(SAMPLES);
     private final Queue<Commit> unapplied = EvictingQueue.create(COMMIT_SAMPLES);
@@ -60,13 +63,24 @@ final class Delays {
     /** Takes a sample of each delay, when a timer has fired this much too late. */
     Health.Builder sample(long lateNanos, long nowNanos) {
         cpu.add(CPU_WAITS * lateNanos);
+        longerCpu.add(CPU_WAITS * lateNanos);
         dependencies.walTimer().takeMeanNanos().ifPresent(wal::add);
         store.add(Math.max(lagNanos(nowNanos), stalledNanos()));
         return Health.newBuilder()
                 .setCpuMillis(medianMillis(cpu))
                 .setWalMillis(medianMillis(wal))
                 .setStoreMillis(medianMillis(store))
-                .setLinkMillis(linkMillis());
+                .setLinkMillis(linkMillis(roundTrips -> millis(Collections.min(roundTrips))));
+    }
+
+    /**
+     * Returns a copy with higher estimates of the delays that vary widely. A leader compares its own estimates with these, so that a few
+     * lucky samples do not make an equally slow peer look faster.
+     */
+    Health.Builder forPeers(Health.Builder own) {
+        long cpuNanos =
+                Ordering.<Long>natural().greatestOf(longerCpu, SAMPLES / 2 + 1).getLast();
+        return own.clone().setCpuMillis(millis(cpuNanos)).setLinkMillis(linkMillis(Delays::medianMillis));
     }
 
     /** Returns whether the WAL was written often enough to judge it. The first writes of a process are slow. */
@@ -90,21 +104,21 @@ final class Delays {
     }
 
     /** A member that cannot reach a majority has the longest possible delay. */
-    private int linkMillis() {
+    private int linkMillis(ToIntFunction<Queue<Long>> estimate) {
         links.keySet().removeIf(peer -> !member.connections().isConnected(peer));
         var membership = member.state().membership();
-        return millis(membership.voters().stream()
-                .mapToLong(this::roundTripNanos)
+        return membership.voters().stream()
+                .mapToInt(voter -> roundTripMillis(voter, estimate))
                 .sorted()
                 .skip(membership.quorum() - 1L)
                 .findFirst()
-                .orElse(0));
+                .orElse(0);
     }
 
-    private long roundTripNanos(long voter) {
+    private int roundTripMillis(long voter, ToIntFunction<Queue<Long>> estimate) {
         if (voter == member.memberId()) return 0;
         var link = links.get(voter);
-        return link == null || link.roundTrips.isEmpty() ? Long.MAX_VALUE : Collections.min(link.roundTrips);
+        return link == null || link.roundTrips.isEmpty() ? Integer.MAX_VALUE : estimate.applyAsInt(link.roundTrips);
     }
 
     private static int medianMillis(Queue<Long> samples) {

@@ -132,7 +132,7 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
                 .setHandovers(handoverNanos.size())
                 .setCommitIndex(member.status().commitIndex())
                 .setSentNanos(now | 1);
-        announce(health, now);
+        announce(delays.forPeers(health), now);
         member.connections()
                 .recordHealth(member.memberId(), (delays.knowsWal() ? health : health.clearWalMillis()).build());
         var policy = LeaderPolicy.of(member, config.heartbeat());
