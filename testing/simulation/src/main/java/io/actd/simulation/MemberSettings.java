@@ -41,7 +41,7 @@ public final class MemberSettings {
                 /* heartbeat= */ Duration.ofMillis(100),
                 /* electionTimeout= */ ELECTION_TIMEOUT,
                 /* preVote= */ true,
-                /* avoidsSlowMembers= */ true,
+                plan.avoidsSlowMembers(),
                 /* initialTickAdvance= */ true,
                 /* snapshotCount= */ plan.snapshotCount(),
                 /* catchupEntries= */ plan.catchupEntries(),

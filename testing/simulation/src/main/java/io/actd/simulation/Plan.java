@@ -98,6 +98,11 @@ public record Plan(
         return faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.STORE_DAMAGED);
     }
 
+    /** Only the leader knows what a rolled-back disk had acknowledged, so in such a plan even a slow leader must stay. */
+    boolean avoidsSlowMembers() {
+        return faults.stream().noneMatch(fault -> fault.kind() == Fault.Kind.DISK_ROLLBACK);
+    }
+
     /** Returns the plan of a seed with managed membership: three or five voters, two or three more hosts, and a random mix of faults. */
     public static Plan managed(long seed) {
         var random = new SplittableRandom(~seed);
@@ -169,6 +174,7 @@ public record Plan(
         // Random read errors could make the last intact store unusable.
         if (faults.addAll(FaultGenerator.damagedStores(random, members + joining, load)))
             faults.removeIf(fault -> fault.kind() == Fault.Kind.DISK_ERRORS);
+        faults.addAll(FaultGenerator.partialFailures(random, members + joining, load));
         faults.sort(Comparator.comparingLong(Fault::atNanos));
         return faults;
     }

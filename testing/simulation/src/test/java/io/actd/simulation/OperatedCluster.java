@@ -16,6 +16,7 @@ import io.actd.protocol.extension.MembershipSettings;
 import io.actd.simulation.cluster.Addresses;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.Host.ExitCause;
+import io.actd.simulation.cluster.RpcRequest;
 import io.actd.simulation.cluster.SimulatedNetwork;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.Trace;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -35,7 +37,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated cluster without load, whose processes a test starts and stops as an operator would. The first three hosts are the
+ * A simulated cluster without load, whose processes a test starts and stops as an operator would. By default, the first three hosts are the
  * initial members. It checks all the time that a URL that leads nowhere is never recorded.
  */
 final class OperatedCluster implements AutoCloseable {
@@ -45,22 +47,35 @@ final class OperatedCluster implements AutoCloseable {
     final List<Host> hosts = new ArrayList<>();
     final SplittableRandom random;
 
-    private final RunQueue queue;
+    final RunQueue queue;
+    final SimulatedNetwork network;
     private final String description;
     private @Nullable String failure;
 
-    /** @param latency the time that each message takes from one host to another */
-    OperatedCluster(long seed, boolean managed, int size, Duration latency, Duration electionTimeout) {
+    /**
+     * @param latency the time that each message takes from one host to another
+     * @param leaderZone the preferred zone, in which only the first host is; empty for no zones
+     */
+    OperatedCluster(
+            long seed,
+            boolean managed,
+            int size,
+            int voters,
+            Duration latency,
+            Duration electionTimeout,
+            boolean avoidsSlowMembers,
+            String leaderZone) {
         this.random = new SplittableRandom(seed);
         this.description = "seed " + seed + (managed ? ", managed" : ", manual");
         var trace = new Trace(Boolean.getBoolean("simulation.trace") ? System.out::println : null);
         this.queue = new RunQueue(random.split(), trace);
         LogCapture.start(
                 trace.isPrinting() ? Level.INFO : Level.ERROR, (level, line) -> trace.note(queue.now(), "log", line));
-        var network = new SimulatedNetwork(queue, random.split(), message -> {});
+        this.network = new SimulatedNetwork(queue, random.split(), message -> {});
         network.setDistance(latency);
         var settings = MembershipSettings.newBuilder()
-                .setVoters(3)
+                .setVoters(voters)
+                .setLeaderZone(leaderZone)
                 .setVoterGraceMillis(600_000)
                 .setReplicaGraceMillis(600_000);
         var members = IntStream.rangeClosed(1, size)
@@ -74,19 +89,20 @@ final class OperatedCluster implements AutoCloseable {
             var self = member.toBuilder()
                     .addClientURLs("http://" + member.getName() + ":2379")
                     .build();
+            var zone = leaderZone.isEmpty() || hosts.isEmpty() ? leaderZone : self.getName();
             var dataDir = Path.of("/" + self.getName());
             var config = new MemberConfig(
                     self,
                     /* clusterId= */ 0,
                     MemberConfig.Start.BOOTSTRAP,
-                    /* initialMembers= */ members.subList(0, 3),
+                    /* initialMembers= */ members.subList(0, voters),
                     dataDir,
                     dataDir.resolve("member").resolve("wal"),
                     /* maxWals= */ 5,
                     /* heartbeat= */ Duration.ofMillis(100),
                     electionTimeout,
                     /* preVote= */ true,
-                    /* avoidsSlowMembers= */ true,
+                    avoidsSlowMembers,
                     /* initialTickAdvance= */ true,
                     /* snapshotCount= */ 10_000,
                     /* catchupEntries= */ 5000,
@@ -99,7 +115,7 @@ final class OperatedCluster implements AutoCloseable {
                     /* compactionBatchLimit= */ 10_000,
                     /* compactionPause= */ Duration.ofMillis(10),
                     MemberConfig.AutoCompaction.Off.INSTANCE,
-                    new MemberConfig.Reconfiguration(true, 1, managed, ""),
+                    new MemberConfig.Reconfiguration(true, 1, managed, zone),
                     ServerVersion.CURRENT.toString(),
                     CorruptionCheckSettings.NONE);
             hosts.add(new Host(
@@ -111,6 +127,10 @@ final class OperatedCluster implements AutoCloseable {
                     restartAfterItsOwnExit(),
                     hosts));
         }
+    }
+
+    OperatedCluster(long seed, boolean managed, int size, Duration latency, Duration electionTimeout) {
+        this(seed, managed, size, 3, latency, electionTimeout, true, "");
     }
 
     OperatedCluster(long seed, boolean managed, int size) {
@@ -169,6 +189,46 @@ final class OperatedCluster implements AutoCloseable {
 
     boolean hasLeader() {
         return hosts.stream().anyMatch(Host::isLeader);
+    }
+
+    Host leader() {
+        await("a leader is elected", 30, this::hasLeader);
+        return hosts.stream().filter(Host::isLeader).findAny().orElseThrow();
+    }
+
+    List<Host> followers() {
+        var leader = leader();
+        return hosts.stream().filter(host -> host != leader && host.isRunning()).toList();
+    }
+
+    /** Returns the highest term of any member. */
+    long term() {
+        return hosts.stream()
+                .map(Host::api)
+                .filter(Objects::nonNull)
+                .mapToLong(api -> api.status().term())
+                .max()
+                .orElseThrow();
+    }
+
+    void runFor(double seconds) {
+        runUntil(seconds, () -> false);
+    }
+
+    /** Sends a request once, with a deadline of a minute. */
+    static CompletableFuture<Message> send(Host host, RpcRequest request) {
+        var server = Objects.requireNonNull(host.server());
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(
+                        same -> server.call(request, Duration.ofMinutes(1).toNanos(), new CompletableFuture<>()),
+                        task -> server.process().submit("api", task));
+    }
+
+    /** Sends a request once, and returns its response. */
+    Message callOnce(Host host, RpcRequest request) {
+        var response = send(host, request);
+        await("a response arrives", 60, response::isDone);
+        return response.join();
     }
 
     /** Returns the hosts that are voters according to the leader. */

@@ -96,10 +96,21 @@ public final class LivenessChecker {
                     "LEADER_STAYS new leader, but the majority is healthy since " + majorityFaultFreeSinceNanos());
     }
 
-    /** Records that a member is told to install a snapshot, which gives it more time to recover. */
+    /** Allows more time to recover if a member is told to install a snapshot, or a leader in the faulty minority hands over. */
     public void onSent(PeerMessage message) {
         if (message instanceof PeerMessage.Raft(Message.InstallSnapshot install))
             lastInstallNanos.put(install.to(), now.getAsLong());
+        if (message instanceof PeerMessage.Raft(Message.TimeoutNow transfer)
+                && transfer.from() == leader
+                && !isInMajority(leader)
+                && isInMajority(transfer.to())) {
+            leader = 0;
+            majoritySince = now.getAsLong();
+        }
+    }
+
+    private boolean isInMajority(long member) {
+        return majority.stream().anyMatch(host -> host.memberId() == member);
     }
 
     /** Checks that a call that was not served is justified by a recent fault, or by a small memory budget. */

@@ -3,6 +3,7 @@ package io.actd.simulation.cluster;
 import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.SplitBackend;
 import io.actd.persistence.environment.Disk;
+import io.actd.persistence.environment.Disk.DiskFile;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
@@ -34,6 +35,7 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     private boolean wasCorrupted;
     private boolean hasDamagedStore;
     private long busyUntilNanos;
+    private long slowWalNanos;
     private int corruptByte;
     private Runnable restoreUnreadBit = () -> {};
     private int interruptedTransfers;
@@ -152,6 +154,21 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     public Runnable slowBy(long nanos) {
         faults.slowBy(nanos);
         return () -> faults.slowBy(-nanos);
+    }
+
+    /** Like {@link #slowBy}, but only for the files of the WAL. */
+    public Runnable slowWalBy(long nanos) {
+        slowWalNanos += nanos;
+        return () -> slowWalNanos -= nanos;
+    }
+
+    void sync(DiskFile file, Path path) throws IOException {
+        var undo = slowBy(isIn("wal", path) ? slowWalNanos : 0);
+        try {
+            file.sync();
+        } finally {
+            undo.run();
+        }
     }
 
     /** The number of slow syncs so far. */

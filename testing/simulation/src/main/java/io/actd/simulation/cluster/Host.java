@@ -39,7 +39,7 @@ public final class Host {
     public enum ExitCause {
         /** {@code kill -9}: all written data is kept. */
         KILLED,
-        /** Power loss: unsynced data may be lost. */
+        /** Power loss: unsynced data may be lost, and the peers notice only silence. */
         POWER_LOST,
         /** The process ended in good order: it was told to stop, or it was removed from a managed cluster. */
         STOPPED,
@@ -105,6 +105,10 @@ public final class Host {
     private boolean ignoresDiskIdentity;
     private boolean smallBudgets;
     private boolean cachesRecords = true;
+
+    /** Small by default, so that a transfer has several batches between which it can be interrupted. */
+    private int snapshotChunkBytes = 256;
+
     private long failuresAtStart;
     private long ioErrorsAtStart;
     private long diskErrorExits;
@@ -374,6 +378,15 @@ public final class Host {
         return cachesRecords;
     }
 
+    /** Sets the size of the chunks in which later processes send snapshots. */
+    public void setSnapshotChunkBytes(int bytes) {
+        snapshotChunkBytes = bytes;
+    }
+
+    int snapshotChunkBytes() {
+        return snapshotChunkBytes;
+    }
+
     /** Starts later processes with an empty list of extensions. */
     public void omitExtensions() {
         flagTable = FlagTable.load(List.of());
@@ -516,6 +529,7 @@ public final class Host {
 
     private void onProcessExit(ExitCause cause, @Nullable Throwable reason) {
         hasJoined = !isJoining();
+        if (instance != null && cause != ExitCause.POWER_LOST) peers.network().close(memberId(), instance.process());
         instance = null;
         trace("exited: " + cause);
         clientPort.breakConnections();

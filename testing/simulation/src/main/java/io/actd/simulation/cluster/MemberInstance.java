@@ -59,9 +59,6 @@ import scala.concurrent.ExecutionContext;
 final class MemberInstance implements ObservedJournal.Listener {
     private static final long WAL_SEGMENT_BYTES = 32 << 10;
 
-    /** Small, so that a transfer has several batches between which it can be interrupted. */
-    private static final int SNAPSHOT_CHUNK_BYTES = 256;
-
     /** Small, so that the workload's records fill several files. */
     private static final BlobBackend.Sizes BLOBS = new BlobBackend.Sizes(24, 2048, 8192);
 
@@ -121,7 +118,7 @@ final class MemberInstance implements ObservedJournal.Listener {
                 (directory, same) ->
                         new SerializedBackend(SplitBackend.open(directory, databases, environment, BLOBS), process),
                 WAL_SEGMENT_BYTES,
-                SNAPSHOT_CHUNK_BYTES);
+                host.snapshotChunkBytes());
     }
 
     VirtualProcess process() {

@@ -7,5 +7,17 @@ package io.actd.simulation.cluster;
  * @param dropPerMille how many of a thousand messages are dropped
  * @param duplicatePerMille how many of a thousand messages are delivered twice
  * @param reorderPerMille how many of a thousand messages may overtake earlier ones
+ * @param bytesPerSecond the bandwidth of each direction; 0 for no limit
  */
-public record NetworkFaults(long maxDelayNanos, int dropPerMille, int duplicatePerMille, int reorderPerMille) {}
+public record NetworkFaults(
+        long maxDelayNanos, int dropPerMille, int duplicatePerMille, int reorderPerMille, long bytesPerSecond) {
+    /** Creates the faults of links with unlimited bandwidth. */
+    public NetworkFaults(long maxDelayNanos, int dropPerMille, int duplicatePerMille, int reorderPerMille) {
+        this(maxDelayNanos, dropPerMille, duplicatePerMille, reorderPerMille, 0);
+    }
+
+    /** Returns the faults of links that only have a low bandwidth. */
+    public static NetworkFaults bandwidth(long bytesPerSecond) {
+        return new NetworkFaults(0, 0, 0, 0, bytesPerSecond);
+    }
+}

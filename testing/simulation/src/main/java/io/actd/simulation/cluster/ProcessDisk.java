@@ -41,12 +41,12 @@ final class ProcessDisk implements Disk {
 
     @Override
     public DiskFile open(Path file) throws IOException {
-        return new ProcessFile(alive().open(file));
+        return new ProcessFile(alive().open(file), file);
     }
 
     @Override
     public DiskFile openReadOnly(Path file) throws IOException {
-        return new ProcessFile(alive().openReadOnly(file));
+        return new ProcessFile(alive().openReadOnly(file), file);
     }
 
     @Override
@@ -71,9 +71,11 @@ final class ProcessDisk implements Disk {
 
     private final class ProcessFile implements DiskFile {
         private final DiskFile file;
+        private final Path path;
 
-        ProcessFile(DiskFile file) {
+        ProcessFile(DiskFile file, Path path) {
             this.file = file;
+            this.path = path;
         }
 
         private DiskFile alive() throws IOException {
@@ -99,7 +101,7 @@ final class ProcessDisk implements Disk {
         @Override
         public void sync() throws IOException {
             if (hardware.ignoresSync()) hardware.waitForSync();
-            else alive().sync();
+            else hardware.sync(alive(), path);
         }
 
         @Override

@@ -11,25 +11,36 @@ import io.actd.raft.Message;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The network between members. Every message has a random latency, and may be dropped, duplicated or reordered. Each
- * direction between two members can be disconnected.
+ * direction between two members can be disconnected, and has a Stream and a Pipeline, which are ordered separately.
  */
 public final class SimulatedNetwork {
     private static final long MEAN_LATENCY_NANOS = 500_000;
 
     /** The process that currently listens under a member id. */
-    private record Endpoint(VirtualProcess process, PeerListener listener, Transport transport) {}
+    private record Endpoint(VirtualProcess process, PeerListener listener, Transport transport, Queue<Runnable> inbox) {
+        /** Calls the listener in the order of these calls, although the tasks of a process run in any order. */
+        void tell(Consumer<PeerListener> call) {
+            inbox.add(() -> call.accept(listener));
+            process.submit("peer", () -> inbox.remove().run());
+        }
+    }
+
+    private record Channel(Link link, boolean pipeline) {}
 
     /** One direction between two {@linkplain Host#address addresses}. */
     public record Link(long from, long to) {}
@@ -46,7 +57,8 @@ public final class SimulatedNetwork {
     private final MessageObserver observer;
     private final Map<Long, Endpoint> endpoints = new HashMap<>();
     private final Map<Long, Long> addresses = new HashMap<>(); // by member id
-    private final Map<Link, Long> lastArrival = new HashMap<>();
+    private final Map<Channel, Long> lastArrival = new HashMap<>();
+    private final Map<Channel, Long> busyUntil = new HashMap<>();
     private final Map<Link, Integer> disconnections = new HashMap<>();
     private final Map<Link, Long> droppedByPartition = new HashMap<>();
     /** In order of creation, so that random choices are always made in the same order. */
@@ -76,10 +88,56 @@ public final class SimulatedNetwork {
 
     PeerTransport open(VirtualProcess process, PeerIdentity self, String url, PeerListener listener) {
         var transport = new Transport(process, self, url, observer);
-        endpoints.put(self.memberId(), new Endpoint(process, listener, transport));
+        endpoints.put(self.memberId(), new Endpoint(process, listener, transport, new ArrayDeque<>()));
+        endpoints.keySet().forEach(peer -> recordLoss(self.memberId(), peer));
         // Its connections are new, so its messages may overtake those of the previous process.
-        lastArrival.keySet().removeIf(link -> link.from() == addressOf(self.memberId()));
+        for (var times : List.of(lastArrival, busyUntil))
+            times.keySet().removeIf(channel -> channel.link().from() == addressOf(self.memberId()));
         return transport;
+    }
+
+    /** Closes the connections of a dead process whose host still runs. Each peer notices that after the last message, and dials in vain. */
+    void close(long deadId, VirtualProcess process) {
+        var closed = endpoints.get(deadId);
+        if (closed == null || closed.process != process) return;
+        for (long memberId : endpoints.keySet()) {
+            var link = new Link(addressOf(deadId), addressOf(memberId));
+            long lastNanos = Math.max(
+                    lastArrival.getOrDefault(new Channel(link, false), 0L),
+                    lastArrival.getOrDefault(new Channel(link, true), 0L));
+            wire.after(Math.max(0, lastNanos - queue.now()) + 3 * latencyNanos(), "close", () -> {
+                if (isConnected(link.from(), link.to()) && isConnected(link.to(), link.from()))
+                    reset(memberId, deadId, closed.equals(endpoints.get(deadId)));
+            });
+        }
+    }
+
+    /**
+     * Tells a member that its connections to a peer have closed. Returns false if the member does not run.
+     *
+     * @param refused whether new connections are refused, so that the peer seems to be down
+     */
+    public boolean reset(long memberId, long peer, boolean refused) {
+        var endpoint = endpoints.get(memberId);
+        if (memberId == peer || endpoint == null || !endpoint.process.isAlive()) return false;
+        recordLoss(memberId, peer);
+        queue.trace().event(queue.now(), endpoint.process.name(), "lost its connections to " + Long.toHexString(peer));
+        endpoint.tell(listener -> listener.onUnreachable(peer));
+        if (refused) endpoint.tell(listener -> listener.onDown(peer));
+        return true;
+    }
+
+    /** TCP loses or reorders messages only if a connection breaks, which both ends notice. */
+    private void recordLoss(long one, long other) {
+        var first = endpoints.get(one);
+        var second = endpoints.get(other);
+        if (first != null) first.transport.onLoss(other);
+        if (second != null) second.transport.onLoss(one);
+    }
+
+    private void lose(PeerMessage message) {
+        lost++;
+        recordLoss(message.from(), message.to());
     }
 
     /** Makes every message between two hosts take this much longer. */
@@ -157,6 +215,7 @@ public final class SimulatedNetwork {
         private final PeerIdentity self;
         private final String url;
         private final Map<Long, List<String>> foundUrls = new HashMap<>();
+        private final Map<Long, Long> lostNanos = new HashMap<>();
 
         /** The peer URLs by member ID; null until the member has named its peers. */
         private @Nullable Map<Long, List<String>> members;
@@ -174,14 +233,26 @@ public final class SimulatedNetwork {
             process.afterBlocking(() -> sendNow(message));
         }
 
+        @Override
+        public boolean mayHaveLost(long peer, long sinceNanos) {
+            return lostNanos.getOrDefault(peer, Long.MAX_VALUE) >= sinceNanos;
+        }
+
+        void onLoss(long peer) {
+            lostNanos.merge(peer, process.nanoTime(), Math::max);
+        }
+
         private void sendNow(PeerMessage message) {
             if (!process.isAlive()) return;
             observer.onSent(message);
             boolean known = members == null || members.containsKey(message.to());
-            if (!known) return;
+            if (!known) {
+                onLoss(message.to());
+                return;
+            }
             var active = windowsAffecting(message);
             if (dropIfDisconnected(message) || !canConnect(message.to()) || any(active, NetworkFaultWindow::drops)) {
-                lost++;
+                lose(message);
                 return;
             }
             post(message, active);
@@ -245,15 +316,34 @@ public final class SimulatedNetwork {
     }
 
     private void post(PeerMessage message, List<NetworkFaultWindow> active) {
-        var link = linkOf(message);
-        long usual = distanceNanos + MEAN_LATENCY_NANOS / 2 + random.nextLong(MEAN_LATENCY_NANOS);
+        var channel = new Channel(linkOf(message), message.usesPipeline());
+        long transmission = active.stream()
+                .mapToLong(window -> window.transmissionNanos(message))
+                .sum();
         long slow = active.stream().mapToLong(NetworkFaultWindow::delayNanos).sum();
-        long arrival = queue.now() + usual + slow;
-        if (!any(active, NetworkFaultWindow::reorders)) {
-            arrival = Math.max(arrival, lastArrival.getOrDefault(link, 0L));
-            lastArrival.put(link, arrival);
+        long arrival = transmit(channel, transmission) + latencyNanos() + slow;
+        boolean reordered = any(active, NetworkFaultWindow::reorders);
+        if (!reordered) {
+            arrival = Math.max(arrival, lastArrival.getOrDefault(channel, 0L) + 1);
+            lastArrival.put(channel, arrival);
         }
-        wire.after(arrival - queue.now(), "wire", () -> deliver(message));
+        wire.after(arrival - queue.now(), "wire", () -> {
+            if (reordered) recordLoss(message.from(), message.to());
+            deliver(message);
+        });
+    }
+
+    /** Returns when the last byte has left. The Stream does not wait for the Pipeline, but takes bandwidth from it. */
+    private long transmit(Channel channel, long nanos) {
+        if (nanos == 0) return queue.now();
+        if (!channel.pipeline()) transmit(new Channel(channel.link(), true), nanos);
+        long endNanos = Math.max(queue.now(), busyUntil.getOrDefault(channel, 0L)) + nanos;
+        busyUntil.put(channel, endNanos);
+        return endNanos;
+    }
+
+    private long latencyNanos() {
+        return distanceNanos + MEAN_LATENCY_NANOS / 2 + random.nextLong(MEAN_LATENCY_NANOS);
     }
 
     /** Delivers a message now, unless its link is disconnected. */
@@ -261,13 +351,13 @@ public final class SimulatedNetwork {
         var endpoint = endpoints.get(message.to());
         boolean disconnected = dropIfDisconnected(message);
         if (disconnected || endpoint == null || !endpoint.process.isAlive()) {
-            lost++;
+            lose(message);
             return;
         }
         delivered++;
         var trace = queue.trace();
         trace.mix(MessageText.digest(message));
         if (trace.isPrinting()) trace.note(queue.now(), endpoint.process.name(), MessageText.of(message));
-        endpoint.process.submit("peer", () -> endpoint.listener.onMessage(message));
+        endpoint.tell(listener -> listener.onMessage(message));
     }
 }

@@ -117,6 +117,16 @@ public record Fault(long atNanos, Kind kind, int host, long durationNanos, int a
          * scrubs its store after the duration.
          */
         STORE_DAMAGED,
+        /** The process runs only in the first 3 % of each period of this number of milliseconds. */
+        SLOW_CPU,
+        /** As {@link #SLOW_DISK}, but only for the WAL. */
+        SLOW_WAL,
+        /** The store applies no entry if this number is even, and completes no flush if it is odd. The WAL works. */
+        STORE_HANGS,
+        /** {@link AffectedLinks Some links} carry only this number of kilobytes per second. */
+        LOW_BANDWIDTH,
+        /** This number of hosts after the host are told that its process is down, although it runs. */
+        FALSE_ALARM,
         // Only with managed membership:
 
         /** The host loses power, and is not restarted. */

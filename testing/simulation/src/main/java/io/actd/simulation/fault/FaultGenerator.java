@@ -67,6 +67,7 @@ public final class FaultGenerator {
         for (var fault : draw(kinds, random.nextLong(2_000_000_000L, 6_000_000_000L), hosts, duration, random))
             faults.add(fault.lasting(random.nextLong(15_000_000_000L)));
         faults.addAll(addresses(random, hosts, duration));
+        faults.addAll(partialFailures(random, hosts, duration));
         faults.sort(Comparator.comparingLong(Fault::atNanos));
         return faults;
     }
@@ -122,6 +123,15 @@ public final class FaultGenerator {
         if (hosts < 2 || random.nextInt(3) != 0) return List.of();
         var kinds = randomSubset(List.copyOf(EnumSet.range(Kind.ADDRESS_WRONG, Kind.ADDRESSES_CHANGED)), random);
         return draw(kinds, random.nextLong(3_000_000_000L, 20_000_000_000L), hosts, duration, random);
+    }
+
+    /** Returns, for one seed in two, slow CPUs and WALs, hanging stores, low bandwidth and false alarms. Many last long enough for a handover. */
+    public static List<Fault> partialFailures(SplittableRandom random, int hosts, Duration duration) {
+        if (random.nextBoolean()) return List.of();
+        var kinds = randomSubset(List.copyOf(EnumSet.range(Kind.SLOW_CPU, Kind.FALSE_ALARM)), random);
+        return draw(kinds, random.nextLong(2_000_000_000L, 12_000_000_000L), hosts, duration, random).stream()
+                .map(fault -> fault.lasting(random.nextLong(8_000_000_000L)))
+                .toList();
     }
 
     /** Returns, for one seed in four, rounds of damage in which each store may be hit, and a stopped member may fall behind. */
@@ -182,10 +192,7 @@ public final class FaultGenerator {
         return faults;
     }
 
-    /**
-     * Picks a strength at which calls still succeed if the affected member stays leader. For example, a few slow syncs
-     * in a row must not add up to an election timeout, because the leader would then transfer leadership.
-     */
+    /** Picks a strength at which calls still succeed if the affected member stays leader. */
     private static int tolerableArgument(Kind kind, SplittableRandom random) {
         return switch (kind) {
             case DISCONNECT_PAIR -> random.nextInt(3);
@@ -226,7 +233,11 @@ public final class FaultGenerator {
                     case DISK_FULL -> 1 << random.nextInt(17);
                     case FLIPPED_BIT -> random.nextInt(8);
                     case STORE_DAMAGED -> random.nextInt(FileDamage.Kind.values().length);
-                    case SLOW_DISK -> 1 << random.nextInt(12);
+                    case SLOW_DISK, SLOW_WAL -> 1 << random.nextInt(12);
+                    case SLOW_CPU -> random.nextInt(20, 600);
+                    case STORE_HANGS -> random.nextInt(2);
+                    case LOW_BANDWIDTH -> AffectedLinks.random(random, members).argument(8 << random.nextInt(6));
+                    case FALSE_ALARM -> 1 + random.nextInt(members);
                     case CLOCK_JUMP -> random.nextInt(7200) - 3600;
                     case CLOCK_DRIFT -> random.nextInt(200) - 100;
                     case SPLIT, SPLIT_ONE_WAY -> members > 1 ? random.nextInt((1 << (members - 1)) - 1) : 0;

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -190,6 +191,15 @@ public final class Nemesis {
             case DROP_CLIENT_CALLS -> dropCalls(host, fault);
             case PAUSE -> pause(host, fault);
             case SLOW_DISK -> slowDisk(host, fault);
+            case SLOW_WAL ->
+                undoAfter(fault, host.disk()::slowSyncs, host.disk().slowWalBy(fault.argument() * 1_000_000L));
+            case SLOW_CPU -> delayTasks(host, fault, running -> running.throttle(fault.argument() * 1_000_000L));
+            case STORE_HANGS ->
+                delayTasks(
+                        host, fault, running -> running.hang(fault.argument() % 2 == 0 ? "applier" : "store-flusher"));
+            case LOW_BANDWIDTH ->
+                degradeNetwork(fault, host, NetworkFaults.bandwidth(AffectedLinks.strength(fault) * 1_000L));
+            case FALSE_ALARM -> countIf(host.isRunning() && reportDown(host, fault.argument()), fault);
             case DISK_ERRORS -> failDisk(host, fault);
             case DISK_FULL -> fillDisk(host, fault);
             case FLIPPED_BIT -> flipBit(host, fault);
@@ -342,6 +352,21 @@ public final class Nemesis {
         if (paused == null || paused.isPaused()) return;
         paused.pause();
         undoAfter(fault, paused::parkedTasks, paused::resume);
+    }
+
+    private void delayTasks(Host host, Fault fault, Function<VirtualProcess, Runnable> delay) {
+        var running = host.process();
+        if (running != null) undoAfter(fault, running::parkedTasks, delay.apply(running));
+    }
+
+    private boolean reportDown(Host host, int peers) {
+        boolean reported = false;
+        var peer = host;
+        for (int i = 0; i < peers; i++) {
+            peer = neighbour(peer);
+            reported |= network.reset(peer.memberId(), host.memberId(), true);
+        }
+        return reported;
     }
 
     boolean switchOff(Host host, Fault fault, BooleanSupplier stop) {

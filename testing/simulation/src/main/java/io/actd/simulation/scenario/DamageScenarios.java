@@ -43,6 +43,8 @@ final class DamageScenarios {
                 .requires(event(CoverageEvent.STARTED_FROM_CHECKPOINT), event(CoverageEvent.RECORDS_REPAIRED));
         all.add("damaged-values", "all members have damaged values, which requests and entries need")
                 .durationSeconds(20)
+                .clients(4, Mix.VALUE_COMPARES, 60)
+                .pauses(300)
                 .rounds(
                         2_000,
                         damage(0, RANDOM_HOST, TRUNCATED),

@@ -145,8 +145,14 @@ public final class RunQueue {
             }
             var task = pickRandom();
             if (task.run == null || !task.process.isAlive()) continue;
-            if (task.process.isPaused()) {
+            if (task.process.mustPark(task.label)) {
                 task.process.park(() -> add(task));
+                continue;
+            }
+            long cpuWaitNanos = task.process.cpuWaitNanos();
+            if (cpuWaitNanos > 0) {
+                task.atNanos = nowNanos + cpuWaitNanos;
+                add(task);
                 continue;
             }
             var busy = busyUntil.isEmpty() ? null : busyUntil.get(task.lane);

@@ -18,12 +18,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Its clock and timers may run faster or slower than those of other processes.
  */
 public final class VirtualProcess {
+    private static final int THROTTLED_PERCENT = 3;
     private static final ThreadLocal<Deque<VirtualProcess>> STARTING = ThreadLocal.withInitial(ArrayDeque::new);
+
+    private record Throttle(long startNanos, long periodNanos) {}
 
     private final String name;
     private final RunQueue queue;
     private final double clockRate;
     private final List<Runnable> parked = new ArrayList<>();
+    private final List<String> hungActors = new ArrayList<>();
+    private final List<Throttle> throttles = new ArrayList<>();
     private boolean alive = true;
     private boolean paused;
     private long parkedTasks;
@@ -85,12 +90,46 @@ public final class VirtualProcess {
     /** Makes the tasks that became due during the pause runnable. */
     public void resume() {
         paused = false;
+        unpark();
+    }
+
+    /** Lets the actor with this name handle no message until the returned action runs. */
+    public Runnable hang(String actor) {
+        hungActors.add(actor);
+        return () -> {
+            hungActors.remove(actor);
+            unpark();
+        };
+    }
+
+    /** Lets the process run only in the first 3 % of each period, until the returned action runs. Of overlapping calls, the last applies. */
+    public Runnable throttle(long periodNanos) {
+        var throttle = new Throttle(queue.now(), periodNanos);
+        throttles.add(throttle);
+        return () -> throttles.remove(throttle);
+    }
+
+    /** Returns for how long a task that is due now waits for the CPU. */
+    long cpuWaitNanos() {
+        if (throttles.isEmpty()) return 0;
+        var throttle = throttles.getLast();
+        long elapsedNanos = Math.floorMod(queue.now() - throttle.startNanos(), throttle.periodNanos());
+        if (elapsedNanos <= throttle.periodNanos() * THROTTLED_PERCENT / 100) return 0;
+        parkedTasks++;
+        return throttle.periodNanos() - elapsedNanos;
+    }
+
+    boolean mustPark(String label) {
+        return paused || hungActors.contains(label);
+    }
+
+    private void unpark() {
         var all = List.copyOf(parked);
         parked.clear();
         all.forEach(Runnable::run);
     }
 
-    /** The number of tasks that had to wait because the process was paused. */
+    /** The number of tasks that had to wait because the process was paused or throttled, or their actor hung. */
     public long parkedTasks() {
         return parkedTasks;
     }
