@@ -1,7 +1,9 @@
 package io.actd.grpc.transport;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import com.typesafe.config.Config;
 import io.actd.grpc.config.ApiConfig;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
 /** The effective limits of a client port. {@code reference.conf} and {@link ApiConfig} describe them. */
@@ -36,10 +38,16 @@ final class PortSettings {
         connectionWindowBytes = Math.clamp(memoryBytes / 4, 1 << 20, 16 << 20);
         var config = root.getConfig("actd.api");
         long heapBytes = Runtime.getRuntime().maxMemory();
-        maxConnections = (int) Math.clamp(
+        long forHeap = Math.clamp(
                 config.getLong("server.max-connections"),
                 heapBytes / MAX_HEAP_BYTES_PER_CONNECTION,
                 heapBytes / MIN_HEAP_BYTES_PER_CONNECTION);
+        // The WAL, the store and the peers need file descriptors too.
+        maxConnections = (int)
+                (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os
+                                && os.getMaxFileDescriptorCount() > 0
+                        ? Math.min(forHeap, os.getMaxFileDescriptorCount() / 4 * 3)
+                        : forHeap);
         backlog = config.getInt("server.backlog");
         maxStreams =
                 (int) Math.min(limits.maxConcurrentStreams(), Math.max(MIN_STREAMS, memoryBytes / BYTES_PER_STREAM));
