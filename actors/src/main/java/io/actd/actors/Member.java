@@ -92,7 +92,7 @@ public final class Member {
 
     record AwaitsHandover(boolean waits) implements Command {}
 
-    record Degraded(ServiceStatus.@Nullable Degradation degradation) implements Command {}
+    record Degraded(ServiceStatus.@Nullable Degradation degradation, boolean hung) implements Command {}
 
     record Watch(ActorRef<?> actor) implements Command {}
 
@@ -135,7 +135,7 @@ public final class Member {
     private @Nullable CompletableFuture<MemberFiles> files;
     private @Nullable MemberActors running;
     private @Nullable Throwable exitCause;
-private boolean exitsWhenOpened;
+    private boolean exitsWhenOpened;
 
     /**
      * Creates the behavior.
@@ -184,7 +184,7 @@ private boolean exitsWhenOpened;
         var facade = openFiles();
         return enter(Phase.OPENING, command -> switch (command) {
             case FilesOpened opened when exitsWhenOpened -> exit(null);
-case FilesOpened(var opened) -> catchingUp(spawnActors(facade, opened));
+            case FilesOpened(var opened) -> catchingUp(spawnActors(facade, opened));
             case OpenFailed(var cause) -> exit(cause);
             default -> inAnyPhase(command);
         });
@@ -202,16 +202,16 @@ case FilesOpened(var opened) -> catchingUp(spawnActors(facade, opened));
     }
 
     private Behavior<Command> serving(MemberActors actors) {
-        if (status.get().storeFault() != null) context.getSelf().tell(new StoreChanged());
+        if (status().storeFault() != null) context.getSelf().tell(new StoreChanged());
         return enter(Phase.SERVING, command -> switch (command) {
-            case StoreChanged() when status.get().storeFault() != null -> awaitingStore(actors);
+            case StoreChanged() when status().storeFault() != null -> awaitingStore(actors);
             default -> whileOpen(actors, command);
         });
     }
 
     private Behavior<Command> awaitingStore(MemberActors actors) {
         return enter(Phase.AWAITING_STORE, command -> switch (command) {
-            case StoreChanged() when status.get().storeFault() == null -> serving(actors);
+            case StoreChanged() when status().storeFault() == null -> serving(actors);
             default -> whileOpen(actors, command);
         });
     }
@@ -229,14 +229,14 @@ case FilesOpened(var opened) -> catchingUp(spawnActors(facade, opened));
     private Behavior<Command> whileOpen(MemberActors actors, Command command) {
         return switch (command) {
             case PrepareStop(var replyTo)
-            when status.get().caughtUp() -> stopping(actors, actors.shutdown.prepare(), new StopPrepared(replyTo));
+            when status().caughtUp() -> stopping(actors, actors.shutdown.prepare(), new StopPrepared(replyTo));
             case Stop() -> stopping(actors, actors.shutdown.finish(), new Leave());
             case Removed() when exitCause == null -> onRemoved(actors);
             case FromStartDriver(StartDriver.Rejected(var stop))
             when stop.cause() == Cause.REMOVED -> exit(exitCause == null ? removal() : exitCause);
             case RoleChanged(var raft) -> onRoleChanged(actors, raft);
             case SpaceChecked(var shortage) -> onSpaceChecked(actors, shortage);
-            case Degraded(var degradation) -> onDegraded(actors, degradation);
+            case Degraded degraded -> onDegraded(actors, degraded);
             default -> inAnyPhase(command);
         };
     }
@@ -270,6 +270,10 @@ case FilesOpened(var opened) -> catchingUp(spawnActors(facade, opened));
                 .onSignal(Terminated.class, signal -> exit(logFatal(new ActorFailedException(signal))))
                 .onSignal(PostStop.class, signal -> closeFiles())
                 .build();
+    }
+
+    private ServiceStatus status() {
+        return Objects.requireNonNull(status.get());
     }
 
     private void publish(UnaryOperator<ServiceStatus> change) {
@@ -333,14 +337,16 @@ case FilesOpened(var opened) -> catchingUp(spawnActors(facade, opened));
     }
 
     private Behavior<Command> onSpaceChecked(MemberActors actors, @Nullable SpaceShortage shortage) {
-        if (!Objects.equals(shortage, status.get().shortage())) publish(now -> now.withShortage(shortage));
+        if (!Objects.equals(shortage, status().shortage())) publish(now -> now.withShortage(shortage));
         actors.facade.notifyIfOutOfService();
         return Behaviors.same();
     }
 
-    private Behavior<Command> onDegraded(MemberActors actors, ServiceStatus.@Nullable Degradation degradation) {
-        actors.facade.listener().onEvent(new MemberEvent.DegradationChanged(degradation));
-        publish(now -> now.withDegradation(degradation));
+    private Behavior<Command> onDegraded(MemberActors actors, Degraded degraded) {
+        var degradation = degraded.degradation();
+        if (!Objects.equals(degradation, status().degradation()))
+            actors.facade.listener().onEvent(new MemberEvent.DegradationChanged(degradation));
+        publish(now -> now.withDegradation(degradation, degraded.hung()));
         return Behaviors.same();
     }
 
@@ -377,9 +383,9 @@ case FilesOpened(var opened) -> catchingUp(spawnActors(facade, opened));
         if (exitCause == null) exitCause = cause;
         publish(now -> now.withPhase(Phase.STOPPING));
         // The opening cannot be interrupted, and holds locks that the next instance needs.
-exitsWhenOpened = files != null && !files.isDone();
-if (exitsWhenOpened) return Behaviors.same();
-if (running != null) running.facade.close();
+        exitsWhenOpened = files != null && !files.isDone();
+        if (exitsWhenOpened) return Behaviors.same();
+        if (running != null) running.facade.close();
         // Pekko would unwatch them in random order, which would make simulations unrepeatable.
         for (var child : context.getChildren()) context.unwatch(child);
         return Behaviors.stopped();

@@ -192,7 +192,7 @@ final class MemberActors {
                 walTimer,
                 flushTimer,
                 voters -> raftNode.tell(new RaftNode.SuccessorsRanked(voters)),
-                degradation -> guardian.tell(new Member.Degraded(degradation))));
+                (degradation, hung) -> guardian.tell(new Member.Degraded(degradation, hung))));
         return spawnRestarting(monitor, "health-monitor", DispatcherSelector.fromConfig("actd.health-dispatcher"));
     }
 

@@ -175,7 +175,7 @@ final class MemberFacade implements MemberApi {
     /** Any thread may find the store corrupt, and nothing may be served from it while the applier has not heard of that. */
     @Override
     public ServiceStatus serviceStatus() {
-        var published = serviceStatus.get();
+        var published = Objects.requireNonNull(serviceStatus.get());
         return state().isCorrupt() ? published.withStoreFault(StoreFault.CORRUPT) : published;
     }
 

@@ -1,8 +1,5 @@
 package io.actd.grpc;
 
-import java.util.concurrent.CompletableFuture;
-import io.actd.actors.api.ServiceStatus;
-import java.util.function.Consumer;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.protobuf.ByteString;
@@ -11,12 +8,12 @@ import com.google.protobuf.MessageLite;
 import com.typesafe.config.ConfigFactory;
 import io.actd.actors.Member;
 import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.ServiceStatus;
 import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberExtensions;
-
 import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerMessage;
@@ -54,10 +51,12 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.jar.JarFile;
@@ -234,12 +233,13 @@ public final class TestServer implements AutoCloseable {
 
     private static TestServer start(Path dir, ApiConfig config, Options options) throws Exception {
         var opened = new CompletableFuture<MemberApi>();
-var ready = new CompletableFuture<MemberApi>();
-Consumer<Member.Report> reports = report -> {
-if (report instanceof Member.Opened member) opened.complete(member.api());
-if (report instanceof Member.StatusChanged(var status) && status.phase() == ServiceStatus.Phase.SERVING) ready.complete(opened.join());
-if (report instanceof Member.Exited(var cause) && cause != null) ready.completeExceptionally(cause);
-};
+        var ready = new CompletableFuture<MemberApi>();
+        Consumer<Member.Report> reports = report -> {
+            if (report instanceof Member.Opened member) opened.complete(member.api());
+            if (report instanceof Member.StatusChanged(var status) && status.phase() == ServiceStatus.Phase.SERVING)
+                ready.complete(opened.join());
+            if (report instanceof Member.Exited(var cause) && cause != null) ready.completeExceptionally(cause);
+        };
 
         var system = ActorSystem.create(
                 Member.create(
@@ -283,7 +283,8 @@ if (report instanceof Member.Exited(var cause) && cause != null) ready.completeE
                 /* maxWals= */ 5,
                 /* heartbeat= */ Duration.ofMillis(100),
                 /* electionTimeout= */ Duration.ofSeconds(1),
-                /* preVote= */ true, /* avoidsSlowMembers= */ true,
+                /* preVote= */ true,
+                /* avoidsSlowMembers= */ true,
                 /* initialTickAdvance= */ true,
                 /* snapshotCount= */ 1000,
                 /* catchupEntries= */ 500,

@@ -1,12 +1,12 @@
 package io.actd.node;
 
-import io.actd.node.server.StartupException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import io.actd.actors.api.ServiceStatus;
 import io.actd.actors.api.ServiceStatus.Phase;
+import io.actd.node.server.StartupException;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
@@ -123,10 +123,12 @@ class EmbeddedBehaviorTest {
         new ServerSocket(peerPort, 1, InetAddress.getLoopbackAddress()).close();
     }
 
-@Test void stoppedWhileItOpensItsFiles_releasesThem() throws StartupException {
-var member = kit.spawn(EmbeddedMember.create(flags));
-member.tell(new EmbeddedMember.Subscribe(statuses.ref()));
-while (statuses.receiveMessage().phase() == Phase.JOINING) continue;
-kit.stop(member);
-Actd.start(flags).close(); }
+    @Test
+    void stoppedWhileItOpensItsFiles_releasesThem() throws StartupException {
+        var member = kit.spawn(EmbeddedMember.create(flags));
+        member.tell(new EmbeddedMember.Subscribe(statuses.ref()));
+        while (statuses.receiveMessage().phase() == Phase.JOINING) continue;
+        kit.stop(member);
+        Actd.start(flags).close();
+    }
 }

@@ -38,11 +38,11 @@ final class Progress {
     /** The last entry sent, which in REPLICATE is just before {@link #nextIndex}. It may no longer be in memory. */
     private EntryId lastSent = EntryId.ZERO;
 
-/** PROBE: the entries up to {@link #lastSent} may still be on their way. */
-private boolean probeHasEntries;
+    /** PROBE: the entries up to {@link #lastSent} may still be on their way. */
+    private boolean probeHasEntries;
 
-/** PROBE: an empty append has followed those entries. */
-private boolean probeRepeated;
+    /** PROBE: an empty append has followed those entries. */
+    private boolean probeRepeated;
 
     /** Entries for this peer are being read from disk. */
     private boolean reading;
@@ -139,7 +139,7 @@ private boolean probeRepeated;
     void onSent(List<Entry> entries, long commitIndex) {
         sentCommitIndex = commitIndex;
         paused = mode == Mode.PROBE;
-probeRepeated = probeHasEntries;
+        probeRepeated = probeHasEntries;
         if (entries.isEmpty()) {
             return;
         }
@@ -156,8 +156,10 @@ probeRepeated = probeHasEntries;
         window.add(lastSent.index(), bytes);
     }
 
-/** True if the next probe must be an empty append after {@link #lastSent}, which the peer rejects if the entries were lost. */
-boolean probeHasEntries() { return probeHasEntries; }
+    /** True if the next probe must be an empty append after {@link #lastSent}, which the peer rejects if the entries were lost. */
+    boolean probeHasEntries() {
+        return probeHasEntries;
+    }
 
     /** Records that the messages in flight may have been lost. */
     void onUnreachable() {
@@ -237,7 +239,7 @@ boolean probeHasEntries() { return probeHasEntries; }
         switch (mode) {
             case PROBE -> {
                 boolean wasLost = probeHasEntries && probeRepeated && rejectedIndex == lastSent.index();
-if (nextIndex - 1 != rejectedIndex && !wasLost) {
+                if (nextIndex - 1 != rejectedIndex && !wasLost) {
                     return false;
                 }
                 nextIndex = Math.max(Math.min(wasLost ? nextIndex : rejectedIndex, maxMatchIndex + 1), matchIndex + 1);

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param shortage null unless the member is out of service for lack of space
  * @param awaitsHandover whether a stopping member waits for other members to take over its vote
  * @param degradation null unless the clients would be much better served by the other members
+ * @param hung whether the store has made no progress for so long that the member does not count as alive
  */
 public record ServiceStatus(
         Phase phase,
@@ -20,9 +21,11 @@ public record ServiceStatus(
         @Nullable StoreFault storeFault,
         @Nullable SpaceShortage shortage,
         boolean awaitsHandover,
-        @Nullable Degradation degradation) {
+        @Nullable Degradation degradation,
+        boolean hung) {
     /** The status of a member that has just been created. */
-    public static final ServiceStatus INITIAL = new ServiceStatus(Phase.JOINING, false, "", null, null, false, null);
+    public static final ServiceStatus INITIAL =
+            new ServiceStatus(Phase.JOINING, false, "", null, null, false, null, false);
 
     /** The phases of a member's life cycle. */
     public enum Phase {
@@ -53,10 +56,9 @@ public record ServiceStatus(
     /**
      * Why the clients should leave a member that still runs (ADR 26).
      *
-     * @param reason for example {@code it is far behind the other members}
-     * @param hung whether its store makes no progress at all, so that it is not alive either
+     * @param reason for example {@code its store is far behind}
      */
-    public record Degradation(String reason, boolean hung) {
+    public record Degradation(String reason) {
         /** Returns the text of the error for clients and health checks. */
         public String message() {
             return "actd: this member is degraded, because " + reason + ": use another member";
@@ -76,30 +78,31 @@ public record ServiceStatus(
     }
 
     public ServiceStatus withPhase(Phase next) {
-        return new ServiceStatus(next, caughtUp, notReadyReason, storeFault, shortage, awaitsHandover, degradation);
+        return new ServiceStatus(
+                next, caughtUp, notReadyReason, storeFault, shortage, awaitsHandover, degradation, hung);
     }
 
     public ServiceStatus asCaughtUp() {
-        return new ServiceStatus(phase, true, notReadyReason, storeFault, shortage, awaitsHandover, degradation);
+        return new ServiceStatus(phase, true, notReadyReason, storeFault, shortage, awaitsHandover, degradation, hung);
     }
 
     public ServiceStatus withNotReadyReason(String reason) {
-        return new ServiceStatus(phase, caughtUp, reason, storeFault, shortage, awaitsHandover, degradation);
+        return new ServiceStatus(phase, caughtUp, reason, storeFault, shortage, awaitsHandover, degradation, hung);
     }
 
     public ServiceStatus withStoreFault(@Nullable StoreFault fault) {
-        return new ServiceStatus(phase, caughtUp, notReadyReason, fault, shortage, awaitsHandover, degradation);
+        return new ServiceStatus(phase, caughtUp, notReadyReason, fault, shortage, awaitsHandover, degradation, hung);
     }
 
     public ServiceStatus withShortage(@Nullable SpaceShortage found) {
-        return new ServiceStatus(phase, caughtUp, notReadyReason, storeFault, found, awaitsHandover, degradation);
+        return new ServiceStatus(phase, caughtUp, notReadyReason, storeFault, found, awaitsHandover, degradation, hung);
     }
 
     public ServiceStatus withAwaitsHandover(boolean waits) {
-        return new ServiceStatus(phase, caughtUp, notReadyReason, storeFault, shortage, waits, degradation);
+        return new ServiceStatus(phase, caughtUp, notReadyReason, storeFault, shortage, waits, degradation, hung);
     }
 
-    public ServiceStatus withDegradation(@Nullable Degradation found) {
-        return new ServiceStatus(phase, caughtUp, notReadyReason, storeFault, shortage, awaitsHandover, found);
+    public ServiceStatus withDegradation(@Nullable Degradation found, boolean hangs) {
+        return new ServiceStatus(phase, caughtUp, notReadyReason, storeFault, shortage, awaitsHandover, found, hangs);
     }
 }

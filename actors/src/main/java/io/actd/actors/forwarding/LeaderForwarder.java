@@ -310,10 +310,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
             if (now - call.receivedNanos > requestTimeoutNanos) {
                 pending.remove(id);
                 call.forward.reply().complete(timeoutError());
-            } else if (call.sentTo == 0
-                    || (now - call.sentNanos >= resendNanos
-                            && maySend(call)
-                            )) {
+            } else if (call.sentTo == 0 || (now - call.sentNanos >= resendNanos && maySend(call))) {
                 send(id, call);
             }
         }

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
@@ -46,6 +46,12 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     /** For how long a member is far behind before its clients leave, and for how long it keeps up before they return. */
     private static final int DEGRADED_AFTER = 3;
 
+    /** For how long a store hangs before the member fails its liveness check, even if the others are no better. */
+    private static final int HUNG_AFTER = 30;
+
+    /** The fractions of its multiples are spread evenly, even over a few samples. */
+    private static final double GOLDEN_RATIO = 1.6180339887;
+
     private static final int MAX_DOUBLINGS = 8;
     private static final Duration FORGET_HANDOVERS_AFTER = Duration.ofHours(1);
 
@@ -66,7 +72,7 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
             OperationTimer walTimer,
             OperationTimer flushTimer,
             Consumer<List<Long>> onSuccessors,
-            Consumer<@Nullable Degradation> onDegradation) {}
+            BiConsumer<@Nullable Degradation, Boolean> onDegradation) {}
 
     private final TimerScheduler<Command> timers;
     private final Dependencies dependencies;
@@ -75,7 +81,7 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     private final Clock clock;
     private final long timeoutNanos;
     private final Delays delays;
-    private final SplittableRandom random;
+
     private final Queue<Long> handoverNanos = EvictingQueue.create(MAX_DOUBLINGS + 1);
 
     // When this member last followed or tried to hand over, had no faster successor, kept up, and did not keep up.
@@ -83,6 +89,11 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     private long fastestNanos;
     private long keptUpNanos;
     private long laggedNanos;
+
+    private double spread;
+
+    /** The target of the last handover, as long as this member still leads; otherwise 0. */
+    private long failedTransferee;
 
     /** Creates the behavior, which must run on {@code actd.health-dispatcher}. */
     public static Behavior<Command> create(Dependencies dependencies) {
@@ -100,7 +111,7 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
         this.clock = dependencies.environment().clock();
         this.timeoutNanos = config.electionTimeout().toNanos();
         this.delays = new Delays(dependencies);
-        this.random = new SplittableRandom(member.memberId());
+
         followedNanos = fastestNanos = keptUpNanos = laggedNanos = clock.nanoTime();
         schedule(config.heartbeat().toNanos()); // peers may be waiting for the first announcement
     }
@@ -120,7 +131,8 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
 
     private void onTick(long dueNanos, long now) {
         // A fixed interval could always meet the moment at which a throttled process runs.
-        schedule((long) (timeoutNanos * random.nextDouble(0.35, 0.65)));
+        spread = (spread + GOLDEN_RATIO) % 1;
+        schedule((long) (timeoutNanos * (0.35 + 0.3 * spread)));
         handoverNanos.removeIf(nanos -> now - nanos > FORGET_HANDOVERS_AFTER.toNanos());
         var status = member.serviceStatus();
         var health = delays.sample(now - dueNanos, now)
@@ -137,9 +149,8 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
                 .recordHealth(member.memberId(), (delays.knowsWal() ? health : health.clearWalMillis()).build());
         var policy = LeaderPolicy.of(member, config.heartbeat());
         if (member.status().isLeader()) dependencies.onSuccessors().accept(policy.successors());
-        if (!config.avoidsSlowMembers()) return;
-        checkLeadership(policy, now);
-        report(status.degradation(), findDegradation(policy, status, now));
+        if (config.avoidsSlowMembers()) checkLeadership(policy, now);
+        report(status, config.avoidsSlowMembers() ? findDegradation(policy, status, now) : null);
     }
 
     private void announce(Health.Builder health, long now) {
@@ -159,15 +170,19 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
         }
     }
 
-    /** A fault that all members have shows in their reports a little later, so the difference must last for an election timeout. */
+    /** A fault that all members have shows in their reports a little later, so the difference must last for one and a half election timeouts. */
     private void checkLeadership(LeaderPolicy policy, long now) {
-        var handover = policy.handover().orElse(null);
-        if (!member.status().isLeader()) followedNanos = now;
+        if (!member.status().isLeader()) {
+            followedNanos = now;
+            failedTransferee = 0;
+        }
+        var handover = policy.handover(failedTransferee).orElse(null);
         if (handover == null) fastestNanos = now;
         if (handover == null || now - fastestNanos < timeoutNanos * 3 / 2 || now - followedNanos < backoffNanos(policy))
             return;
         followedNanos = now;
         handoverNanos.add(now);
+        failedTransferee = handover.to().id();
         getContext()
                 .getLog()
                 .atWarn()
@@ -192,28 +207,24 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
         return (BACKOFF * timeoutNanos) << (hangs ? 0 : Math.clamp(recent - 1, 0, MAX_DOUBLINGS));
     }
 
-    /** A member has to get twice as slow to lose its clients as it may be to get them back. */
+    /** The thresholds are further apart for a member that is degraded already, because its clients have added to the load of the others. */
     private @Nullable Degradation findDegradation(LeaderPolicy policy, ServiceStatus status, long now) {
         double severity = severity(policy.own(), policy);
+        var current = status.degradation();
+        long well = policy.others().stream()
+                .filter(voter -> voter.isServing() && severity(voter.health(), policy) < (current == null ? 0.25 : 1))
+                .count();
+        boolean othersAreWell = well >= member.state().membership().quorum();
         // A member that awaits a store or lacks space rejects calls anyway.
         boolean serves = status.phase() == Phase.SERVING && status.error() == null;
-        if (severity < 0.5 || !serves) keptUpNanos = now;
-        else laggedNanos = now;
-        long well = policy.others().stream()
-                .filter(voter -> voter.isServing() && severity(voter.health(), policy) < 0.25)
-                .count();
-        if (!serves || well < member.state().membership().quorum()) return null;
-        boolean degraded = status.degradation() == null
-                ? severity >= 1 && now - keptUpNanos > DEGRADED_AFTER * timeoutNanos
-                : now - laggedNanos < DEGRADED_AFTER * timeoutNanos;
-        if (!degraded) return null;
-        if (delays.stalledNanos() > config.requestTimeout().toNanos()) return new Degradation("its store hangs", true);
-        if (status.degradation() != null && !status.degradation().hung()) return status.degradation();
+        if (severity < 0.5 || !serves || !othersAreWell) keptUpNanos = now;
+        if (severity >= 0.5) laggedNanos = now;
+        if (current != null) return othersAreWell && now - laggedNanos < DEGRADED_AFTER * timeoutNanos ? current : null;
+        if (severity < 1 || now - keptUpNanos <= DEGRADED_AFTER * timeoutNanos) return null;
         return new Degradation(
-                policy.own().getCpuMillis() > policy.marginMillis()
+                policy.own().getCpuMillis() > 2 * policy.marginMillis()
                         ? "it gets too little CPU time"
-                        : "its store is far behind",
-                false);
+                        : "its store is far behind");
     }
 
     /** Returns 1 for the delays at which clients should leave. A slow WAL delays no client, and the clients of a distant member may be near it. */
@@ -223,14 +234,18 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
                 (double) health.getStoreMillis() / config.electionTimeout().toMillis());
     }
 
-    private void report(@Nullable Degradation before, @Nullable Degradation found) {
-        if (Objects.equals(before, found)) return;
-        if (found == null) getContext().getLog().info("this member no longer sends its clients to the other members");
-        else
-            getContext()
-                    .getLog()
-                    .warn("this member sends its clients to the other members, because {}", found.reason());
-        dependencies.onDegradation().accept(found);
+    private void report(ServiceStatus before, @Nullable Degradation found) {
+        boolean hung = delays.stalledNanos()
+                > (found == null
+                        ? HUNG_AFTER * timeoutNanos
+                        : config.requestTimeout().toNanos());
+        boolean changed = !Objects.equals(before.degradation(), found);
+        var log = getContext().getLog();
+        if (hung && !before.hung()) log.error("the store of this member hangs");
+        if (changed && found == null) log.info("this member no longer sends its clients to the other members");
+        if (changed && found != null)
+            log.warn("this member sends its clients to the other members, because {}", found.reason());
+        if (changed || hung != before.hung()) dependencies.onDegradation().accept(found, hung);
     }
 
     private static String describe(Health health) {

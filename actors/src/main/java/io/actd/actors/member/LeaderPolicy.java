@@ -82,9 +82,10 @@ public record LeaderPolicy(Health own, List<Voter> others, long marginMillis) {
                         .thenComparing(Voter::connectedNanos, Comparator.reverseOrder()));
     }
 
-    /** Returns the best voter that is clearly faster than this member, if there is one. */
-    public Optional<Handover> handover() {
+    /** Returns the best voter that is clearly faster than this member, if there is one. The voter {@code avoided} comes last. */
+    public Optional<Handover> handover(long avoided) {
         return ranked().filter(Voter::isServing)
+                .sorted(Comparator.comparing(voter -> voter.id() == avoided))
                 .flatMap(voter ->
                         whySlower(own, voter.health(), FACTOR, marginMillis)
                                 .map(reason -> new Handover(voter, reason))

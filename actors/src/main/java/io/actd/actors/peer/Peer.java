@@ -1,7 +1,5 @@
 package io.actd.actors.peer;
 
-import java.util.Set;
-import java.util.EnumSet;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
 import io.actd.protocol.peer.PeerProto.ChannelType;
@@ -11,8 +9,10 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     private static final List<ChannelType> TYPES = List.of(ChannelType.STREAM, ChannelType.PIPELINE);
-private static final Duration REDIAL_DELAY = Duration.ofMillis(200);
+    private static final Duration REDIAL_DELAY = Duration.ofMillis(200);
 
     /** A proxy accepts a connection even if the process behind it is gone, but one closed connection may also be one more reset. */
     private static final int MAX_QUICK_DIALS = 3;
@@ -103,7 +103,7 @@ private static final Duration REDIAL_DELAY = Duration.ofMillis(200);
     private final List<PeerConnection> connections = new ArrayList<>();
 
     /** The channels that have no connection, and may use that of the other. */
-private final Set<ChannelType> fallingBack = EnumSet.noneOf(ChannelType.class);
+    private final Set<ChannelType> fallingBack = EnumSet.noneOf(ChannelType.class);
 
     /** Where the last attempt to dial the Stream has reached the peer; null if it has failed. */
     private @Nullable PeerUrl workingUrl;
@@ -133,7 +133,7 @@ private final Set<ChannelType> fallingBack = EnumSet.noneOf(ChannelType.class);
         this.pipeline = pipeline;
         this.disconnectedNanos = peers.nanoTime() - REDIAL_DELAY.toNanos();
         // Without a URL, messages wait a moment for a connection that the peer has dialed.
-TYPES.forEach(dialTargets().isEmpty() ? this::redial : this::onDial);
+        TYPES.forEach(dialTargets().isEmpty() ? this::redial : this::onDial);
     }
 
     static Behavior<Command> create(
@@ -246,7 +246,7 @@ TYPES.forEach(dialTargets().isEmpty() ? this::redial : this::onDial);
 
     private void onDialFailed(ChannelType type, String error) {
         redial(type);
-if (connections(type).isEmpty() && !connections.isEmpty()) fallingBack.add(type);
+        if (connections(type).isEmpty() && !connections.isEmpty()) fallingBack.add(type);
         route();
         channel(type).actor.tell(new PeerChannel.DialFailed(error));
     }
@@ -269,7 +269,7 @@ if (connections(type).isEmpty() && !connections.isEmpty()) fallingBack.add(type)
             transport.onConnected(connection.remote);
         }
         connections.add(connection);
-fallingBack.remove(connection.type);
+        fallingBack.remove(connection.type);
         var self = getContext().getSelf();
         connection.onClosed(() -> self.tell(new Closed(connection)));
         route();
@@ -279,15 +279,16 @@ fallingBack.remove(connection.type);
         remove(connection);
         var attempt = attempts.get(connection.type);
         if (attempt != null && attempt.connection() == connection) redial(connection.type);
-        
+
         long now = peers.nanoTime();
         if (!connections.isEmpty() || workingUrl == null || now - disconnectedNanos < REDIAL_DELAY.toNanos()) return;
         disconnectedNanos = now;
         quickDials = MAX_QUICK_DIALS;
         for (var type : TYPES) {
-if (!timers.isTimerActive(new Dial(type))) continue; // an attempt is in progress
-timers.cancel(new Dial(type));
-onDial(type); }
+            if (!timers.isTimerActive(new Dial(type))) continue; // an attempt is in progress
+            timers.cancel(new Dial(type));
+            onDial(type);
+        }
     }
 
     private void remove(PeerConnection connection) {
@@ -296,7 +297,7 @@ onDial(type); }
         channel(connection.type).recordLoss(); // the peer may have sent on it
         if (!wasUsed) return;
         if (connections.isEmpty()) fallingBack.clear();
-else if (connections(ChannelType.STREAM).isEmpty()) fallingBack.add(ChannelType.STREAM);
+        else if (connections(ChannelType.STREAM).isEmpty()) fallingBack.add(ChannelType.STREAM);
         route();
         peers.listener().onUnreachable(id);
         if (connection.type != ChannelType.STREAM
@@ -311,8 +312,9 @@ else if (connections(ChannelType.STREAM).isEmpty()) fallingBack.add(ChannelType.
 
     private void route() {
         for (var type : TYPES) {
-var usable = fallingBack.contains(type) ? connections : connections(type);
-channel(type).actor.tell(new PeerChannel.Use(Iterables.getFirst(usable, null))); }
+            var usable = fallingBack.contains(type) ? connections : connections(type);
+            channel(type).actor.tell(new PeerChannel.Use(Iterables.getFirst(usable, null)));
+        }
     }
 
     private List<PeerConnection> connections(ChannelType type) {

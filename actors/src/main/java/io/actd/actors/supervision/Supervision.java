@@ -18,7 +18,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 public final class Supervision {
     private static final Pattern NUMERIC_SUFFIX = Pattern.compile("-\\d+$");
 
-
     private Supervision() {}
 
     /** Stops the actor on any exception. For actors that write to disk or hold state that cannot be rebuilt. */

@@ -26,7 +26,7 @@ class LeaderPolicyTest {
 
     private static String handover(Health.Builder own, Health.Builder... others) {
         return policy(own, others)
-                .handover()
+                .handover(0)
                 .map(to -> to.to().id() + " " + to.reason())
                 .orElse("none");
     }
@@ -58,6 +58,17 @@ class LeaderPolicyTest {
         assertEquals("none", handover(well().setCpuMillis(900), well().setCpuMillis(300)));
         assertEquals("none", handover(well().setCpuMillis(300), well().setWalMillis(300)));
         assertEquals("none", handover(well().setCpuMillis(300), well().setStarting(true), Health.newBuilder()));
+    }
+
+    @Test
+    void transferHasFailed_anotherVoterIsTried() {
+        assertEquals(
+                2,
+                policy(well().setCpuMillis(200), well(), well())
+                        .handover(3)
+                        .orElseThrow()
+                        .to()
+                        .id());
     }
 
     @Test

@@ -14,7 +14,6 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.protobuf.Message;
-import io.actd.actors.api.ServiceStatus.Degradation;
 import io.actd.actors.api.ServiceStatus.StoreFault;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.EtcdError;
@@ -101,7 +100,7 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         if (!serializable && info.service().shortage() != null)
             return completedFuture(EtcdError.MEMBER_NO_SPACE.text());
         var degradation = info.service().degradation();
-        if (degradation != null) return completedFuture(failure(degradation, serializable));
+        if (!serializable && degradation != null) return completedFuture(degradation.message());
         return read(serializable).thenApply(error -> {
             if (!error.isEmpty()) return "RANGE ERROR:" + error;
             return serializable || serving.getAsBoolean() ? "" : NOT_SERVING;
@@ -177,8 +176,10 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         if (service.storeFault() != null)
             return completedFuture(
                     serializable ? "" : Objects.requireNonNull(service.error()).text());
+        if (service.hung() && serializable) return completedFuture("its store hangs");
+        // A restart would only put a member that is merely slow further behind, so such a member is alive.
         var degradation = service.degradation();
-        if (degradation != null) return completedFuture(failure(degradation, serializable));
+        if (degradation != null) return completedFuture(serializable ? "" : degradation.message());
         var error = processor
                 .call(new HealthRead(serializable), 0, Message.class)
                 .handle((response, failure) ->
@@ -186,10 +187,5 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         return serializable
                 ? error.completeOnTimeout(EtcdError.TIMEOUT.text(), LOCAL_READ_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 : error;
-    }
-
-    /** A restart would only put a member that is merely slow further behind, so such a member is alive. */
-    private static String failure(Degradation degradation, boolean liveness) {
-        return liveness && !degradation.hung() ? "" : degradation.message();
     }
 }

@@ -228,7 +228,8 @@ public final class NodeSupervisor {
 
         private Behavior<Command> onFailure(Throwable cause) {
             if (mode instanceof StartMode.Rejoin
-                    || serving.isDone() || !(cause instanceof StartupException failure)
+                    || serving.isDone()
+                    || !(cause instanceof StartupException failure)
                     || !failure.isLogRollback()) return end(NodeExit.FAILED, cause);
             try {
                 NodeLauncher.checkMayReplaceDisk(config, failure);

@@ -169,6 +169,15 @@ class DegradedMemberTest {
         assertKeepsItsClients(members.get(1));
     }
 
+    @Test
+    void storeHangsWhileAnotherMemberIsDown_isNotAliveButKeepsItsClients() throws Exception {
+        start(true);
+        members.get(2).node.stop();
+        hang(members.get(1), FLUSH);
+        awaitStatus(members.get(1), "/livez", 503);
+        assertKeepsItsClients(members.get(1));
+    }
+
     private void assertKeepsItsClients(Running slow) {
         var member = slow.node.member();
         awaitWhileWriting("a lag of ten election timeouts", () -> {

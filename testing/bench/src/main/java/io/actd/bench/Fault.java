@@ -54,6 +54,8 @@ record Fault(Kind kind, boolean onLeader) implements Comparable<Fault> {
 
     @Override
     public int compareTo(Fault other) {
-        return Comparator.comparing(Fault::kind).thenComparing(fault -> !fault.onLeader).compare(this, other);
+        return Comparator.comparing(Fault::kind)
+                .thenComparing(fault -> !fault.onLeader)
+                .compare(this, other);
     }
 }

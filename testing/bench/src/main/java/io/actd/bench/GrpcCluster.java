@@ -70,7 +70,8 @@ record GrpcCluster(ServerUnderTest server) implements Cluster {
         }
 
         void put(String key, byte[] value) {
-            var request = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(ByteString.copyFrom(value));
+            var request =
+                    PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(ByteString.copyFrom(value));
             call(KVGrpc.getPutMethod(), request.build());
         }
 
@@ -92,7 +93,8 @@ record GrpcCluster(ServerUnderTest server) implements Cluster {
         }
 
         private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-            return ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT.withDeadlineAfter(DEADLINE), request);
+            return ClientCalls.blockingUnaryCall(
+                    channel, method, CallOptions.DEFAULT.withDeadlineAfter(DEADLINE), request);
         }
 
         @Override

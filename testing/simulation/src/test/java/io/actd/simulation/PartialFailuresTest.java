@@ -212,8 +212,9 @@ class PartialFailuresTest {
         var leader = cluster.leader();
         clientsOf(cluster.followers());
         var heal = inject(Slowness.FLUSH_HANGS, List.of(leader));
-        cluster.await(
-                "the member is not live", 12, () -> degradation(leader) instanceof Degradation found && found.hung());
+        cluster.await("the member is not live", 12, () -> Objects.requireNonNull(leader.api())
+                .serviceStatus()
+                .hung());
         heal.run();
         cluster.await("its clients may return", 8, () -> degradation(leader) == null);
     }
