@@ -6,6 +6,7 @@ import com.google.protobuf.MessageLite;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.peer.PeerProto;
+import io.actd.protocol.peer.PeerProto.Health;
 import io.actd.protocol.peer.PeerProto.MemberReport;
 import io.actd.raft.Message;
 import io.actd.raft.Payload;
@@ -129,7 +130,7 @@ public sealed interface PeerMessage {
             @Nullable ServerVersion version,
             List<String> peerUrls,
             Map<Long, Long> revisions,
-            PeerProto.@Nullable Health health)
+            @Nullable Health health)
             implements PeerMessage {
         public Alive {
             revisions = ImmutableSortedMap.copyOf(revisions);
