@@ -19,10 +19,10 @@ record SteadyState(int seconds, int rounds, int maxWarmUpSeconds) {
 
     /** Each of the two functions runs one round on its server. */
     Comparison compare(String workload, Callable<Sample> ours, Callable<Sample> theirs) throws Exception {
-        var first = warmUp(ours);
+        var first = warmUp(ours, 0);
         var our = new ArrayList<>(List.of(first.sample()));
         theirs.call();
-        var their = new ArrayList<>(List.of(warmUp(theirs).sample()));
+        var their = new ArrayList<>(List.of(warmUp(theirs, seconds).sample()));
         for (int round = 1; round < rounds; round++) {
             // The servers alternate in going first, in case the host becomes slower or faster over time.
             if (round % 2 == 0) our.add(ours.call());
@@ -34,8 +34,8 @@ record SteadyState(int seconds, int rounds, int maxWarmUpSeconds) {
         return new Comparison(workload, Sample.combine(our), Sample.combine(their), conditions);
     }
 
-    private FirstRound warmUp(Callable<Sample> round) throws Exception {
-        for (int elapsed = 0; ; elapsed += seconds) {
+    private FirstRound warmUp(Callable<Sample> round, int elapsedSeconds) throws Exception {
+        for (int elapsed = elapsedSeconds; ; elapsed += seconds) {
             var sample = round.call();
             if (isSteady(sample) || elapsed >= maxWarmUpSeconds) return new FirstRound(sample, elapsed);
         }
