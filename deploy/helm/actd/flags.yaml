@@ -11,6 +11,7 @@ auth-token-ttl: uint
 auto-compaction-mode: string
 auto-compaction-retention: string
 auto-tls: bool
+avoid-slow-members: bool
 backend: [auto, leveldb, rocksdb]
 backend-batch-interval: duration
 backend-batch-limit: int
