@@ -1,9 +1,8 @@
 package io.actd.actors.peer;
 
-import com.google.common.base.Ascii;
+import com.typesafe.config.Config;
 import io.actd.actors.api.LogMemory;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.protocol.peer.PeerProto.ChannelType;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -34,9 +33,6 @@ final class PeerChannel {
 
     /** The room in the mailbox for the commands of the {@link Peer}, which runs on the same thread. */
     private static final int RESERVED_COMMANDS = 1024;
-
-    /** Behind a large message, the Pipeline collects an append for each batch and for each round of heartbeats. */
-    private static final int PIPELINE_FACTOR = 64;
 
     private static final long LOST_REPORT_INTERVAL_NANOS =
             Duration.ofMillis(200).toNanos();
@@ -72,17 +68,17 @@ final class PeerChannel {
     private final Queue<Send> waiting = new ArrayDeque<>();
     private @Nullable PeerConnection connection;
 
-    PeerChannel(long peer, ChannelType type, int streamMessages, PeerContext context, TcpTransport transport) {
+    PeerChannel(long peer, String name, Config config, PeerContext context, TcpTransport transport) {
         this.peer = peer;
         this.context = context;
-        this.maxSmallMessages = streamMessages;
-        this.maxMessages = type == ChannelType.STREAM ? streamMessages : PIPELINE_FACTOR * streamMessages;
+        this.maxSmallMessages = config.getInt("actd.peer.stream-queue-size");
+        this.maxMessages = config.getInt("actd.peer." + name + "-queue-size");
         this.memory = context.environment().memory().of(LogMemory.UNSENT);
         this.lostNanos = context.nanoTime();
         this.lostReportedNanos = lostNanos - LOST_REPORT_INTERVAL_NANOS;
         this.actor = transport.spawn(
                 Behaviors.receiveMessage(this::onMessage),
-                Ascii.toLowerCase(type.name()),
+                name,
                 MailboxSelector.bounded(maxMessages + RESERVED_COMMANDS));
     }
 

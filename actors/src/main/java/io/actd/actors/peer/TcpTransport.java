@@ -159,9 +159,9 @@ final class TcpTransport implements PeerTransport {
     private void spawn(PeerAddress member) {
         long id = member.memberId();
         if (stopped || id == hello.getMemberId()) return;
-        int messages = system.settings().config().getInt("actd.peer.stream-queue-size");
-        var stream = new PeerChannel(id, ChannelType.STREAM, messages, context, this);
-        var pipeline = new PeerChannel(id, ChannelType.PIPELINE, messages, context, this);
+        var config = system.settings().config();
+        var stream = new PeerChannel(id, "stream", config, context, this);
+        var pipeline = new PeerChannel(id, "pipeline", config, context, this);
         var peer = spawn(
                 Peer.create(id, PeerUrl.parseAll(member.peerUrls()), stream, pipeline, context, this),
                 "peer",

@@ -134,7 +134,7 @@ public final class TestCluster implements AutoCloseable {
         return cluster.addThree(VERSION, VERSION, VERSION);
     }
 
-    /** Bootstraps three members that use TCP, with this capacity in the queue to each peer. */
+    /** Bootstraps three members that use TCP, with this capacity in the Pipeline to each peer. */
     static TestCluster ofThreeOverSockets(Path dir, int queueMessages) {
         return started(overSockets(dir, queueMessages));
     }
@@ -145,7 +145,7 @@ public final class TestCluster implements AutoCloseable {
         var initialMembers = LongStream.rangeClosed(1, 3)
                 .mapToObj(id -> initialMember(id, "http://127.0.0.1:" + Ports.free()))
                 .toList();
-        var queues = "actd.peer.stream-queue-size = " + queueMessages;
+        var queues = "actd.peer.pipeline-queue-size = " + queueMessages;
         for (var self : initialMembers) {
             var system = ConfigFactory.parseString(queues)
                     .withFallback(PeerConfig.withoutCluster())
