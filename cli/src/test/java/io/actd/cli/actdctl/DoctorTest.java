@@ -239,7 +239,7 @@ class DoctorTest {
 
     @Test
     void slowDisk_leaderIsMovedAndAHangingSyncIsCritical() {
-        cluster.start(3, Map.of("election-timeout", "3000"));
+        cluster.start(3, Map.of("election-timeout", "3000", "avoid-slow-members", "false"));
         var slow = m(1).failpoints;
         slow.arm("wal-in-sync", name -> LockSupport.parkNanos(DELAY.toNanos()));
         Runnable leadAndWrite = () -> {
@@ -262,6 +262,26 @@ class DoctorTest {
         } finally {
             repaired.complete(true);
         }
+    }
+
+    @Test
+    void hangingStore_handoverAndDegradationAreReported() {
+        cluster.start(3, Map.of());
+        cluster.retry("move-leader m1");
+        var repaired = new CompletableFuture<Boolean>();
+        m(1).failpoints.arm("backend-before-flush", name -> repaired.join());
+        try {
+            var report = seesWhile(
+                    () -> cluster.actdctl("put a b --endpoints " + m(2).clientUrl),
+                    "[slow-leader]",
+                    "its store was slow",
+                    "[degraded-member]");
+            follow("slow-leader", report);
+            follow("degraded-member", report, "vmstat", "iostat");
+        } finally {
+            repaired.complete(true);
+        }
+        seesNo("[degraded-member]");
     }
 
     @Test
@@ -430,7 +450,7 @@ class DoctorTest {
 
     @Test
     void memberGetsNoEntries_lagsUntilItDoes() {
-        cluster.start(3, Map.of("election-timeout", "3000"));
+        cluster.start(3, Map.of("election-timeout", "3000", "avoid-slow-members", "false"));
         cluster.retry("move-leader m1");
         long behind = m(3).member().memberId();
         cluster.dropped =
