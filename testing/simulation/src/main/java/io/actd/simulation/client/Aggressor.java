@@ -53,7 +53,7 @@ public final class Aggressor extends Client {
                                 .setSerializable(random.nextBoolean())
                                 .build());
             case 2 -> flood(host, 10, hasExtensions ? undo(host) : write(10));
-            default -> flood(host, 60, write(10));
+            default -> flood(host, 150, write(10)); // more than the window of a quiet log
         }
         start();
     }
