@@ -201,7 +201,7 @@ public final class NodeSupervisor {
             var reason = String.valueOf(rejected.getMessage());
             return switch (rejected.kind()) {
                 case REJECTED -> end(NodeExit.FAILED, new StartupException(reason));
-                case REPLACED -> end(NodeExit.FAILED, StartupException.because(new MemberReplacedException()));
+                case REPLACED -> onFailure(StartupException.because(new MemberReplacedException()));
                 case REMOVED ->
                     end(
                             mode instanceof StartMode.Rejoin ? NodeExit.REMOVED : NodeExit.FAILED,
