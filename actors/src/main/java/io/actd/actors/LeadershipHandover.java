@@ -41,7 +41,7 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
     private final TimerScheduler<Command> timers;
     private final MemberFacade member;
     private final long commitIndex;
-    private final Duration heartbeat;
+    
 
     /** The other voters, except those to which a transfer has failed. */
     private final Set<Long> candidates;
@@ -49,12 +49,12 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
     private boolean preferBest = true;
 
     private LeadershipHandover(
-            ActorContext<Command> context, TimerScheduler<Command> timers, MemberFacade member, Duration heartbeat) {
+            ActorContext<Command> context, TimerScheduler<Command> timers, MemberFacade member) {
         super(context);
         context.setLoggerName(LeadershipHandover.class); // otherwise the logger is named after the timer scheduler
         this.timers = timers;
         this.member = member;
-        this.heartbeat = heartbeat;
+        
         this.commitIndex = member.status().commitIndex();
         this.candidates = new TreeSet<>(member.state().membership().voters());
         candidates.remove(member.memberId());
@@ -66,7 +66,7 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
             timers.startSingleTimer(Timer.STOP_PREFERRING, electionTimeout.dividedBy(2));
             timers.startSingleTimer(Timer.GIVE_UP, electionTimeout.multipliedBy(2));
             context.getSelf().tell(Timer.POLL);
-            return new LeadershipHandover(context, timers, member, config.heartbeat());
+            return new LeadershipHandover(context, timers, member);
         }));
     }
 
@@ -99,7 +99,7 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
     }
 
     private Behavior<Command> onProgress(Set<Long> caughtUp) {
-        var eligible = new ArrayList<>(LeaderPolicy.of(member, heartbeat).successors());
+        var eligible = new ArrayList<>(member.leaderPolicy().successors());
         eligible.retainAll(candidates);
         if (eligible.isEmpty()) return giveUp("no other voter is connected");
         if (!preferBest) eligible.retainAll(caughtUp);

@@ -402,11 +402,8 @@ final class MemberFacade implements MemberApi {
         return connections;
     }
 
-    @Override
-    public boolean isSlow(long voter) {
-        return config.avoidsSlowMembers()
-                && LeaderPolicy.of(this, config.heartbeat()).isSlow(voter);
-    }
+@Override
+public LeaderPolicy leaderPolicy() { return LeaderPolicy.of(this, config.avoidsSlowMembers() ? config.heartbeat() : LeaderPolicy.IGNORE_DELAYS); }
 
     @Override
     public int pendingProposals() {

@@ -147,9 +147,9 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
         announce(delays.forPeers(health), now);
         member.connections()
                 .recordHealth(member.memberId(), (delays.knowsWal() ? health : health.clearWalMillis()).build());
-        var policy = LeaderPolicy.of(member, config.heartbeat());
+        var policy = member.leaderPolicy();
         if (member.status().isLeader()) dependencies.onSuccessors().accept(policy.successors());
-        if (config.avoidsSlowMembers()) checkLeadership(policy, now);
+        checkLeadership(policy, now);
         report(status, config.avoidsSlowMembers() ? findDegradation(policy, status, now) : null);
     }
 

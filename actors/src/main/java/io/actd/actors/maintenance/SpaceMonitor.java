@@ -5,7 +5,6 @@ import io.actd.actors.api.SpaceShortage;
 import io.actd.actors.api.TransferReason;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.cluster.StatusExchange;
-import io.actd.actors.member.LeaderPolicy;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.snapshot.SnapshotRoom;
@@ -201,7 +200,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
         react(space, dispensable);
         if (!dispensable || proposing || !member.status().isLeader()) return;
         var self = getContext().getSelf();
-        LeaderPolicy.of(member, config.heartbeat()).successors().stream()
+        member.leaderPolicy().successors().stream()
                 .filter(voter -> healthy.containsKey(voter) && StatusExchange.hasResponded(healthy.get(voter)))
                 .findFirst()
                 .ifPresent(voter -> {

@@ -20,7 +20,10 @@ import java.util.stream.Stream;
  * @param marginMillis a difference of two delays that does not matter
  */
 public record LeaderPolicy(Health own, List<Voter> others, long marginMillis) {
-    /** A delay is clearly longer than another if it exceeds this multiple of it by the margin. */
+    /** A heartbeat interval so long that no voter is slower than another. */
+public static final Duration IGNORE_DELAYS = Duration.ofDays(365);
+
+/** A delay is clearly longer than another if it exceeds this multiple of it by the margin. */
     private static final int FACTOR = 3;
 
     private static final long MIN_MARGIN_MILLIS = 50;

@@ -68,10 +68,8 @@ public interface MemberApi extends ProposalApi, ReadApi {
     /** The peers that are connected to this member. */
     PeerConnections connections();
 
-    /** See {@link LeaderPolicy#isSlow}. It is false if this member does not avoid slow members. */
-    default boolean isSlow(long voter) {
-        return false;
-    }
+/** Returns the policy for what this member knows about the voters now. */
+default LeaderPolicy leaderPolicy() { return LeaderPolicy.of(this, LeaderPolicy.IGNORE_DELAYS); }
 
     /**
      * Asks a member, which may be this one, for its status. The stage never fails. If the member is not

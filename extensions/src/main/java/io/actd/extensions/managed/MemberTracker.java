@@ -97,7 +97,7 @@ final class MemberTracker {
         var settings = managed.getSettings();
 
         return new ClusterView(
-                settings, member.memberId(), views, managed.getMovingFrom(), transferFailed, electionTimeout);
+                settings, member.memberId(), views, member.leaderPolicy().successors(), managed.getMovingFrom(), transferFailed, electionTimeout);
     }
 
     private MemberView observe(ManagedMembership managed, MemberStatus status, boolean caughtUp) {
@@ -116,7 +116,7 @@ final class MemberTracker {
         var flags = EnumSet.noneOf(Flag.class);
         if (membership.isVoter(id)) flags.add(Flag.VOTER);
         if (reported && !silent) flags.add(Flag.RESPONDING);
-        if (member.isSlow(id)) flags.add(Flag.SLOW);
+        if (member.leaderPolicy().isSlow(id)) flags.add(Flag.SLOW);
         if (down) flags.add(Flag.DOWN);
         if (caughtUp) flags.add(Flag.CAUGHT_UP);
         if (status.getAppliedIndex() >= membershipIndex) flags.add(Flag.KNOWS_MEMBERSHIP);

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Runs the policy until it has nothing to do. A member is written as its zone and a digit, in upper case for a voter, followed by its
- * conditions. The first member leads. In the results, + is a promotion, - a demotion, x a removal and &gt; a leadership transfer.
+ * conditions. The first member leads, and prefers its successors in this order. In the results, + is a promotion, - a demotion, x a removal and &gt; a leadership transfer.
  */
 class MembershipPolicyTest {
     private static final Duration GRACE = Duration.ofMinutes(1);
@@ -61,7 +61,8 @@ class MembershipPolicyTest {
             voter stops while another is slow      | A1 A4:slow A5:waiting a2 a3           | ''
             dead voter while another exits         | A1 A4:dead A5:stopping a2 a3          | ''
             drained follower                       | A1 B1 C1:draining c2                  | +c2 -c1 xc1
-            drained leader                         | A1:draining B1 C1 a2                  | +a2 >a2 -a1 xa1
+            drained leader                         | A1:draining B1 C1 a2                  | +a2 >b1 -a1 xa1
+            drained leader with another successor  | A1:draining C1 B1 a2                  | +a2 >c1 -a1 xa1
             drained voter is down                  | A1 B1 C1:down:draining c2             | -c1 +c2 xc1
             drain while another voter restarts     | A1 B1:down C1:draining c2             | ''
             absent replicas                        | A1 B1 C1 a2:dead b2:gone              | xb2
@@ -126,7 +127,9 @@ class MembershipPolicyTest {
         long leader = members.getFirst().id();
         var changes = new ArrayList<String>();
         while (true) {
-            view = new ClusterView(settings.build(), leader, members, movingFrom, false, Duration.ofSeconds(1));
+            var successors = members.stream().map(MemberView::id).collect(Collectors.toCollection(ArrayList::new));
+successors.remove(Long.valueOf(leader));
+view = new ClusterView(settings.build(), leader, members, successors, movingFrom, false, Duration.ofSeconds(1));
             long responding = view.voters().stream()
                     .filter(voter -> voter.is(Flag.RESPONDING))
                     .count();
