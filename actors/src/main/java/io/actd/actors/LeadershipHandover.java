@@ -41,20 +41,18 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
     private final TimerScheduler<Command> timers;
     private final MemberFacade member;
     private final long commitIndex;
-    
 
     /** The other voters, except those to which a transfer has failed. */
     private final Set<Long> candidates;
 
     private boolean preferBest = true;
 
-    private LeadershipHandover(
-            ActorContext<Command> context, TimerScheduler<Command> timers, MemberFacade member) {
+    private LeadershipHandover(ActorContext<Command> context, TimerScheduler<Command> timers, MemberFacade member) {
         super(context);
         context.setLoggerName(LeadershipHandover.class); // otherwise the logger is named after the timer scheduler
         this.timers = timers;
         this.member = member;
-        
+
         this.commitIndex = member.status().commitIndex();
         this.candidates = new TreeSet<>(member.state().membership().voters());
         candidates.remove(member.memberId());

@@ -402,8 +402,10 @@ final class MemberFacade implements MemberApi {
         return connections;
     }
 
-@Override
-public LeaderPolicy leaderPolicy() { return LeaderPolicy.of(this, config.avoidsSlowMembers() ? config.heartbeat() : LeaderPolicy.IGNORE_DELAYS); }
+    @Override
+    public LeaderPolicy leaderPolicy() {
+        return LeaderPolicy.of(this, config.avoidsSlowMembers() ? config.heartbeat() : LeaderPolicy.IGNORE_DELAYS);
+    }
 
     @Override
     public int pendingProposals() {

@@ -13,6 +13,7 @@ import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.peer.Reachability;
 import io.actd.actors.raft.RaftNode;
 import io.actd.actors.snapshot.SnapshotReceiver;
+import io.actd.raft.Event;
 import io.actd.raft.Message;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -63,6 +64,7 @@ final class PeerMessageRouter implements PeerListener {
         if (to == null) return;
         switch (message) {
             case PeerMessage.Raft raft -> {
+                connections.recordCommands(raft.message());
                 if (accepts(raft.message())) to.raftNode().tell(new RaftNode.Receive(raft.message()));
             }
             case PeerMessage.LeaderRequest request -> to.forwarder().tell(new LeaderForwarder.PeerRequest(request));
@@ -88,6 +90,7 @@ final class PeerMessageRouter implements PeerListener {
                 if (!alive.revisions().isEmpty())
                     to.corruption().tell(new CorruptionChecker.Revisions(alive.from(), alive.revisions()));
             }
+            case PeerMessage.Probe probe -> to.health().tell(new HealthMonitor.Probed(probe));
             case PeerMessage.Query query -> to.queries().onQuery(query);
             case PeerMessage.QueryResponse response -> to.queries().onResponse(response);
             case PeerMessage.CorruptionCheck check -> to.corruption().tell(new CorruptionChecker.FromPeer(check));
@@ -117,7 +120,10 @@ final class PeerMessageRouter implements PeerListener {
     public void onDown(long peer) {
         connections.recordShutdown(peer);
         var to = actors;
-        if (to != null) to.raftNode().tell(new RaftNode.PeerDown(peer));
+        if (to == null) return;
+        to.raftNode()
+                .tell(new RaftNode.PeerDown(
+                        new Event.PeerDown(peer, member.leaderPolicy().prefersAnotherLeader())));
     }
 
     @Override

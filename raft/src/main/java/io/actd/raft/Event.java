@@ -81,8 +81,10 @@ public sealed interface Event {
     /**
      * The process of this peer has closed all connections, and accepts no new one. If it was the leader, its followers elect another at once.
      * A wrong report costs nothing unless a majority has it, so the event is ignored without pre-votes.
+     *
+     * @param campaignsLast whether this member would be a poor leader, so that the other voters should try first
      */
-    record PeerDown(long peer) implements Event {}
+    record PeerDown(long peer, boolean campaignsLast) implements Event {}
 
     /**
      * A snapshot transfer to this peer has finished. If it was delivered, the leader now tells the peer to install it.

@@ -123,10 +123,10 @@ final class Follower implements Role {
     }
 
     /** The remaining voters campaign in descending order of their IDs, the first one at once, so that they do not split the vote. */
-    Role onLeaderDown() {
+    Role onLeaderDown(boolean campaignsLast) {
         long former = leader;
         long ahead = state.membership().voters().stream()
-                .filter(voter -> voter != former && voter > state.self())
+                .filter(voter -> voter != former && (campaignsLast || voter > state.self()))
                 .count();
         forgetLeader();
         leaderDown = true;

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The leader role (§5.3, §8): accepts proposals, replicates the log, advances the commit index and confirms reads. */
 final class Leader implements Role {
+    /** A transfer continues for up to this many election timeouts while its target catches up, for example over a narrow link. */
+    private static final int MAX_TRANSFER_TIMEOUTS = 4;
+
     private final RaftState state;
     private final Replication replication;
     private final ReadIndexQueue reads = new ReadIndexQueue();
@@ -32,7 +35,10 @@ final class Leader implements Role {
     /** Target of the leadership transfer in progress, 0 if none (thesis §3.10). */
     private long transferTo;
 
+    /** Ticks since the transfer began, and the value at which it fails. */
     private int transferTicks;
+
+    private int transferDeadlineTicks;
 
     /**
      * Proposals received while {@link #isHandingOver}. If a transfer fails, this leader appends them. Otherwise
@@ -87,7 +93,7 @@ final class Leader implements Role {
             }
         }
         if (transferTo != 0) {
-            if (++transferTicks >= state.config().electionTicks()) {
+            if (++transferTicks >= transferDeadlineTicks) {
                 abortTransfer(); // thesis §3.10: the target has failed, so resume leading
             } else {
                 continueTransfer(); // TimeoutNow was lost, or the target must apply a conf change first
@@ -145,9 +151,14 @@ final class Leader implements Role {
     }
 
     private void onAppendResponse(Message.AppendEntriesResponse response) {
+        long matched = response.from() == transferTo ? replication.matchIndex(transferTo) : 0;
         replication.onAppendResponse(response);
         advanceCommit();
         if (response.from() == transferTo) {
+            if (replication.matchIndex(transferTo) > matched) {
+                int timeout = state.config().electionTicks();
+                transferDeadlineTicks = Math.min(transferTicks + timeout, MAX_TRANSFER_TIMEOUTS * timeout);
+            }
             continueTransfer();
         }
     }
@@ -348,6 +359,7 @@ final class Leader implements Role {
         } else if (to != 0) {
             transferTo = to;
             transferTicks = 0;
+            transferDeadlineTicks = state.config().electionTicks();
             replication.sendAll(false);
             continueTransfer();
         }

@@ -59,7 +59,7 @@ public final class Raft {
             case Event.Campaign campaign -> become(role.campaign());
             case Event.TransferLeadership transfer -> become(role.transferLeadership(transfer.to()));
             case Event.PeerUnreachable unreachable -> role.onPeerUnreachable(unreachable.peer());
-            case Event.PeerDown down -> onPeerDown(down.peer());
+            case Event.PeerDown down -> onPeerDown(down);
             case Event.SuccessorsRanked ranked -> {
                 if (role instanceof Leader leader) leader.onSuccessorsRanked(ranked.voters());
             }
@@ -81,12 +81,12 @@ public final class Raft {
         return state.finish(role, saveCommit);
     }
 
-    private void onPeerDown(long peer) {
+    private void onPeerDown(Event.PeerDown down) {
         if (role instanceof Follower follower
-                && follower.leader() == peer
+                && follower.leader() == down.peer()
                 && state.config().preVote()) {
             RequestVote ignored = follower.ignoredPreVote();
-            become(follower.onLeaderDown());
+            become(follower.onLeaderDown(down.campaignsLast()));
             if (ignored != null) {
                 receive(ignored);
             }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Member 1 learns that the process of its leader, member 2, is gone. */
 class LeaderDownTest {
-    private static final Event DOWN = new Event.PeerDown(2);
+    private static final Event DOWN = new Event.PeerDown(2, false);
 
     private static SingleNodeFixture follower(Long... voters) {
         var node = SingleNodeFixture.of(
@@ -28,6 +28,13 @@ class LeaderDownTest {
     void laterInOrder_waitsForItsTurn() {
         var node = follower(1L, 2L, 3L, 4L, 5L).on(DOWN);
         assertEquals(Effect.RoleName.FOLLOWER, node.tick(5).raft.role());
+        assertEquals(Effect.RoleName.PRE_CANDIDATE, node.tick(1).raft.role());
+    }
+
+    @Test
+    void firstInOrderIsSlow_campaignsAfterTheOthers() {
+        var node = follower(1L, 2L, -3L).on(new Event.PeerDown(2, true));
+        assertEquals(Effect.RoleName.FOLLOWER, node.tick(3).raft.role());
         assertEquals(Effect.RoleName.PRE_CANDIDATE, node.tick(1).raft.role());
     }
 
@@ -52,7 +59,8 @@ class LeaderDownTest {
 
     @Test
     void anotherFollowerIsDownOrPreVoteIsOff_keepsItsLeader() {
-        assertEquals(2, follower(1L, 2L, 3L).on(new Event.PeerDown(3)).raft.leader());
+        assertEquals(
+                2, follower(1L, 2L, 3L).on(new Event.PeerDown(3, false)).raft.leader());
         var node =
                 SingleNodeFixture.of(SingleNodeFixture.THREE, new HardState(1, 0, 0), SingleNodeFixture::noPreVote, 1);
         assertEquals(2, node.receive(node.heartbeat(1)).on(DOWN).raft.leader());

@@ -290,6 +290,16 @@ class MembershipTest {
         assertEquals(3, node.sent(Message.TimeoutNow.class).size());
     }
 
+    @Test
+    void transfereeCatchesUpSlowly_transferLastsUpToFourTimeouts() {
+        var node = SingleNodeFixture.leader();
+        for (int i = 0; i < 10; i++) node.propose("a");
+        node.on(new Event.TransferLeadership(2));
+        for (int index = 2; index <= 8; index++) node.tick(5).receive(node.ack(2, index));
+        assertEquals(List.of(), node.tick(4).seen(Effect.TransferEnded.class));
+        assertEquals(List.of(new Effect.TransferEnded(2, false)), node.tick(1).seen(Effect.TransferEnded.class));
+    }
+
     // Thesis §3.10: the target starts an election at once, without a pre-vote, and may be elected despite stickiness.
     @Test
     void timeoutNow_campaignsAtOnce() {

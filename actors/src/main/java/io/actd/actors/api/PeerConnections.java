@@ -3,9 +3,11 @@ package io.actd.actors.api;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.peer.PeerProto.Health;
+import io.actd.raft.Message;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,7 @@ public final class PeerConnections {
     private final ConcurrentHashMap<Long, ServerVersion> versions = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, Long> heartbeatResponseNanos = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, Health> health = new ConcurrentHashMap<>();
+    private final LongAdder commandBytes = new LongAdder();
     private final Clock clock;
     private final long idleTimeoutNanos;
 
@@ -44,6 +47,19 @@ public final class PeerConnections {
         if (previous == null) byPeer.put(peer, new Activity(now, now, 0));
         else if (isIdle(previous, now)) byPeer.put(peer, new Activity(now, now, previous.disconnects() + 1));
         else byPeer.put(peer, new Activity(previous.firstNanos(), now, previous.disconnects()));
+    }
+
+    /** Counts the commands in a message that has arrived. */
+    public void recordCommands(Message message) {
+        if (message instanceof Message.AppendEntries append)
+            append.entries().forEach(entry -> commandBytes.add(entry.sizeBytes()));
+        if (message instanceof Message.ForwardedProposal proposal)
+            proposal.payloads().forEach(payload -> commandBytes.add(payload.bytes().length));
+    }
+
+    /** Returns the size of the commands that have arrived since the last call, in bytes. */
+    public long takeCommandBytes() {
+        return commandBytes.sumThenReset();
     }
 
     /** Records that this peer has responded to a heartbeat, so that Raft messages pass in both directions. */

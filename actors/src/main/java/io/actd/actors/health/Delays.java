@@ -4,18 +4,11 @@ import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.Ordering;
 import io.actd.actors.member.MemberApi;
 import io.actd.protocol.peer.PeerProto.Health;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Queue;
-import java.util.function.ToIntFunction;
 
 /** Measures the delays of one member. Each is taken from several samples, so that a single pause does not count. Not thread-safe. */
 final class Delays {
     private static final int SAMPLES = 5;
-
-    /** A large message fills the queues of a link for a while. The shortest of this many round trips is what the link itself takes. */
-    private static final int LINK_SAMPLES = 12;
 
     /** Limits the lag that can be measured. */
     private static final int COMMIT_SAMPLES = 120;
@@ -25,13 +18,6 @@ final class Delays {
 
     private record Commit(long index, long nanos) {}
 
-    private static final class Link {
-        final Queue<Long> roundTrips = EvictingQueue.create(LINK_SAMPLES);
-
-        /** The peer's clock minus this one, less the time that its last message took. */
-        long offsetNanos;
-    }
-
     private final HealthMonitor.Dependencies dependencies;
     private final MemberApi member;
     private final Queue<Long> cpu = EvictingQueue.create(SAMPLES);
@@ -39,25 +25,18 @@ final class Delays {
     private final Queue<Long> wal = EvictingQueue.create(SAMPLES);
     private final Queue<Long> store = EvictingQueue.create(SAMPLES);
     private final Queue<Commit> unapplied = EvictingQueue.create(COMMIT_SAMPLES);
-    private final Map<Long, Link> links = new HashMap<>();
+    private final Links links;
     private long peerCommitIndex;
 
-    Delays(HealthMonitor.Dependencies dependencies) {
+    Delays(HealthMonitor.Dependencies dependencies, Links links) {
+        this.links = links;
         this.dependencies = dependencies;
         this.member = dependencies.member();
     }
 
-    /** Measures the round trip as NTP does, without a message of its own. */
     void onReport(long peer, Health report, long nowNanos) {
-        var link = links.computeIfAbsent(peer, id -> new Link());
-        link.offsetNanos = report.getSentNanos() - nowNanos;
-        if (report.getEchoNanos() != 0) link.roundTrips.add(Math.abs(nowNanos - report.getEchoNanos()));
+        links.onReport(peer, report, nowNanos);
         peerCommitIndex = Math.max(peerCommitIndex, report.getCommitIndex());
-    }
-
-    long echoNanos(long peer, long nowNanos) {
-        var link = links.get(peer);
-        return link == null ? 0 : nowNanos + link.offsetNanos;
     }
 
     /** Takes a sample of each delay, when a timer has fired this much too late. */
@@ -70,7 +49,7 @@ final class Delays {
                 .setCpuMillis(medianMillis(cpu))
                 .setWalMillis(medianMillis(wal))
                 .setStoreMillis(medianMillis(store))
-                .setLinkMillis(linkMillis(roundTrips -> millis(Collections.min(roundTrips))));
+                .setLinkMillis(links.majorityMillis(false));
     }
 
     /**
@@ -80,7 +59,7 @@ final class Delays {
     Health.Builder forPeers(Health.Builder own) {
         long cpuNanos =
                 Ordering.<Long>natural().greatestOf(longerCpu, SAMPLES / 2 + 1).getLast();
-        return own.clone().setCpuMillis(millis(cpuNanos)).setLinkMillis(linkMillis(Delays::medianMillis));
+        return own.clone().setCpuMillis(millis(cpuNanos)).setLinkMillis(links.majorityMillis(true));
     }
 
     /** Returns whether the WAL was written often enough to judge it. The first writes of a process are slow. */
@@ -103,25 +82,7 @@ final class Delays {
         return unapplied.isEmpty() ? 0 : nowNanos - unapplied.element().nanos();
     }
 
-    /** A member that cannot reach a majority has the longest possible delay. */
-    private int linkMillis(ToIntFunction<Queue<Long>> estimate) {
-        links.keySet().removeIf(peer -> !member.connections().isConnected(peer));
-        var membership = member.state().membership();
-        return membership.voters().stream()
-                .mapToInt(voter -> roundTripMillis(voter, estimate))
-                .sorted()
-                .skip(membership.quorum() - 1L)
-                .findFirst()
-                .orElse(0);
-    }
-
-    private int roundTripMillis(long voter, ToIntFunction<Queue<Long>> estimate) {
-        if (voter == member.memberId()) return 0;
-        var link = links.get(voter);
-        return link == null || link.roundTrips.isEmpty() ? Integer.MAX_VALUE : estimate.applyAsInt(link.roundTrips);
-    }
-
-    private static int medianMillis(Queue<Long> samples) {
+    static int medianMillis(Queue<Long> samples) {
         return millis(samples.stream()
                 .sorted()
                 .skip((samples.size() - 1) / 2)
@@ -129,7 +90,7 @@ final class Delays {
                 .orElse(0L));
     }
 
-    private static int millis(long nanos) {
+    static int millis(long nanos) {
         return Math.clamp(nanos / 1_000_000, 0, Integer.MAX_VALUE);
     }
 }

@@ -14,6 +14,7 @@ import io.actd.actors.peer.PeerTransport;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.identity.MemberIds;
+import io.actd.protocol.Outcome;
 import io.actd.protocol.peer.PeerProto.Health;
 import java.time.Duration;
 import java.util.List;
@@ -61,6 +62,9 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     /** A peer has announced itself. */
     public record Reported(long peer, Health health) implements Command {}
 
+    /** A probe of a peer has arrived. */
+    public record Probed(PeerMessage.Probe probe) implements Command {}
+
     private record Tick(long dueNanos) implements Command {}
 
     /** What the monitor uses of its member. The consumers must not block. */
@@ -80,6 +84,7 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     private final MemberConfig config;
     private final Clock clock;
     private final long timeoutNanos;
+    private final Links links;
     private final Delays delays;
 
     private final Queue<Long> handoverNanos = EvictingQueue.create(MAX_DOUBLINGS + 1);
@@ -110,7 +115,8 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
         this.config = dependencies.config();
         this.clock = dependencies.environment().clock();
         this.timeoutNanos = config.electionTimeout().toNanos();
-        this.delays = new Delays(dependencies);
+        this.links = new Links(dependencies);
+        this.delays = new Delays(dependencies, links);
 
         followedNanos = fastestNanos = keptUpNanos = laggedNanos = clock.nanoTime();
         schedule(config.heartbeat().toNanos()); // peers may be waiting for the first announcement
@@ -120,6 +126,7 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     public Behavior<Command> onMessage(Command command) {
         switch (command) {
             case Reported(long peer, var health) -> delays.onReport(peer, health, clock.nanoTime());
+            case Probed(var probe) -> links.onProbe(probe, clock.nanoTime());
             case Tick(long dueNanos) -> onTick(dueNanos, clock.nanoTime());
         }
         return this;
@@ -145,6 +152,7 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
                 .setCommitIndex(member.status().commitIndex())
                 .setSentNanos(now | 1);
         announce(delays.forPeers(health), now);
+        links.probe(now);
         member.connections()
                 .recordHealth(member.memberId(), (delays.knowsWal() ? health : health.clearWalMillis()).build());
         var policy = member.leaderPolicy();
@@ -163,16 +171,17 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
             if (peer == self) continue;
             Map<Long, Long> revisions =
                     peer == member.status().leader() && !state.isCorrupt() ? state.revisionSamples() : Map.of();
-            health.setEchoNanos(delays.echoNanos(peer, now));
+            var report = links.addressedTo(peer, health, now);
             dependencies
                     .peers()
-                    .send(new PeerMessage.Alive(self, peer, state.serverVersion(), urls, revisions, health.build()));
+                    .send(new PeerMessage.Alive(self, peer, state.serverVersion(), urls, revisions, report));
         }
     }
 
     /** A fault that all members have shows in their reports a little later, so the difference must last for one and a half election timeouts. */
     private void checkLeadership(LeaderPolicy policy, long now) {
         if (!member.status().isLeader()) {
+            if (failedTransferee != 0) handoverNanos.add(now);
             followedNanos = now;
             failedTransferee = 0;
         }
@@ -181,7 +190,6 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
         if (handover == null || now - fastestNanos < timeoutNanos * 3 / 2 || now - followedNanos < backoffNanos(policy))
             return;
         followedNanos = now;
-        handoverNanos.add(now);
         failedTransferee = handover.to().id();
         getContext()
                 .getLog()
@@ -192,7 +200,10 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
                 .log(
                         "this member hands over the leadership, because {}",
                         handover.reason().text());
-        member.transferLeadership(handover.to().id(), handover.reason(), outcome -> {});
+        var log = getContext().getLog();
+        member.transferLeadership(handover.to().id(), handover.reason(), outcome -> {
+            if (outcome instanceof Outcome.Failure) log.warn("failed to hand over the leadership in time");
+        });
     }
 
     /** If the leadership itself makes a member slow, each member would pass it on. That does not explain a disk that hangs. */
@@ -201,10 +212,11 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
                 + policy.others().stream()
                         .mapToLong(voter -> voter.health().getHandovers())
                         .sum();
-        if (recent == 0) return timeoutNanos;
+
         boolean hangs =
                 Math.max(delays.stalledNanos(), dependencies.walTimer().runningNanos()) > DEGRADED_AFTER * timeoutNanos;
-        return (BACKOFF * timeoutNanos) << (hangs ? 0 : Math.clamp(recent - 1, 0, MAX_DOUBLINGS));
+        if (hangs || (recent == 0 && failedTransferee == 0)) return timeoutNanos;
+        return (BACKOFF * timeoutNanos) << Math.clamp(recent - 1, 0, MAX_DOUBLINGS);
     }
 
     /** The thresholds are further apart for a member that is degraded already, because its clients have added to the load of the others. */
@@ -214,7 +226,12 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
         long well = policy.others().stream()
                 .filter(voter -> voter.isServing() && severity(voter.health(), policy) < (current == null ? 0.25 : 1))
                 .count();
-        boolean othersAreWell = well >= member.state().membership().quorum();
+        // A store that hangs serves nobody, so any voter is better, unless the fault spreads.
+        boolean hangsAlone = delays.stalledNanos() > DEGRADED_AFTER * timeoutNanos
+                && policy.others().stream()
+                        .allMatch(voter -> voter.health().getStarting() || severity(voter.health(), policy) < 1);
+        boolean othersAreWell =
+                well >= (hangsAlone ? 1 : member.state().membership().quorum());
         // A member that awaits a store or lacks space rejects calls anyway.
         boolean serves = status.phase() == Phase.SERVING && status.error() == null;
         if (severity < 0.5 || !serves || !othersAreWell) keptUpNanos = now;
@@ -236,9 +253,11 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
 
     private void report(ServiceStatus before, @Nullable Degradation found) {
         boolean hung = delays.stalledNanos()
-                > (found == null
-                        ? HUNG_AFTER * timeoutNanos
-                        : config.requestTimeout().toNanos());
+                > (before.hung()
+                        ? timeoutNanos
+                        : found == null
+                                ? HUNG_AFTER * timeoutNanos
+                                : config.requestTimeout().toNanos());
         boolean changed = !Objects.equals(before.degradation(), found);
         var log = getContext().getLog();
         if (hung && !before.hung()) log.error("the store of this member hangs");

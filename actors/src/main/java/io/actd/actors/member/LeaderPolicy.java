@@ -21,9 +21,9 @@ import java.util.stream.Stream;
  */
 public record LeaderPolicy(Health own, List<Voter> others, long marginMillis) {
     /** A heartbeat interval so long that no voter is slower than another. */
-public static final Duration IGNORE_DELAYS = Duration.ofDays(365);
+    public static final Duration IGNORE_DELAYS = Duration.ofDays(365);
 
-/** A delay is clearly longer than another if it exceeds this multiple of it by the margin. */
+    /** A delay is clearly longer than another if it exceeds this multiple of it by the margin. */
     private static final int FACTOR = 3;
 
     private static final long MIN_MARGIN_MILLIS = 50;
@@ -94,6 +94,11 @@ public static final Duration IGNORE_DELAYS = Duration.ofDays(365);
                                 .map(reason -> new Handover(voter, reason))
                                 .stream())
                 .findFirst();
+    }
+
+    /** Returns whether this member would soon hand over if it became the leader. */
+    public boolean prefersAnotherLeader() {
+        return own.getUnfit() || handover(0).isPresent();
     }
 
     /** Returns whether this voter would soon hand over again, or is close to that. It should not get the leadership without need. */

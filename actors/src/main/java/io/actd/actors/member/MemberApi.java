@@ -68,8 +68,10 @@ public interface MemberApi extends ProposalApi, ReadApi {
     /** The peers that are connected to this member. */
     PeerConnections connections();
 
-/** Returns the policy for what this member knows about the voters now. */
-default LeaderPolicy leaderPolicy() { return LeaderPolicy.of(this, LeaderPolicy.IGNORE_DELAYS); }
+    /** Returns the policy for what this member knows about the voters now. */
+    default LeaderPolicy leaderPolicy() {
+        return LeaderPolicy.of(this, LeaderPolicy.IGNORE_DELAYS);
+    }
 
     /**
      * Asks a member, which may be this one, for its status. The stage never fails. If the member is not

@@ -80,6 +80,10 @@ final class MessageCodec {
                 m.requests().forEach(request -> batch.addRequests(encode(request)));
                 m.responses().forEach(response -> batch.addResponses(encode(response)));
             }
+            case PeerMessage.Probe m ->
+                out.getProbeBuilder()
+                        .setSentNanos(m.sentNanos())
+                        .setPadding(UnsafeByteOperations.unsafeWrap(new byte[m.paddingBytes()]));
             case PeerMessage.Alive m -> {
                 var alive = out.getAliveBuilder().addAllPeerUrls(m.peerUrls()).putAllRevisions(m.revisions());
                 if (m.health() != null) alive.setHealth(m.health());
@@ -289,6 +293,12 @@ final class MessageCodec {
                                 in.getLeaderBatch().getRequestsList(),
                                 m -> new LeaderRequest(from, to, m.getId(), decode(m))),
                         Lists.transform(in.getLeaderBatch().getResponsesList(), m -> decode(m, from, to)));
+            case PROBE ->
+                new PeerMessage.Probe(
+                        from,
+                        to,
+                        in.getProbe().getSentNanos(),
+                        in.getProbe().getPadding().size());
             case ALIVE -> {
                 var m = in.getAlive();
                 var version = m.getVersion().isEmpty() ? null : ServerVersion.parse(m.getVersion());

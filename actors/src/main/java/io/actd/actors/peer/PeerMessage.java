@@ -28,7 +28,10 @@ public sealed interface PeerMessage {
                 message instanceof Message.AppendEntries || message instanceof Message.ForwardedProposal;
             case QueryResponse response -> response.body() instanceof MemberReport;
             default ->
-                this instanceof RepeatedProposal || this instanceof SnapshotChunk || this instanceof RecordResponse;
+                this instanceof RepeatedProposal
+                        || this instanceof SnapshotChunk
+                        || this instanceof RecordResponse
+                        || this instanceof Probe;
         };
     }
 
@@ -137,6 +140,9 @@ public sealed interface PeerMessage {
             peerUrls = List.copyOf(peerUrls);
         }
     }
+
+    /** Measures how long data takes on the Pipeline. {@code sentNanos} is on the sender's clock. */
+    record Probe(long from, long to, long sentNanos, int paddingBytes) implements PeerMessage {}
 
     /**
      * Asks the receiver about its local state; see {@link PeerQueries}.

@@ -110,7 +110,7 @@ final class RaftDriver {
             case RaftNode.Read read -> batcher().add(read);
             case RaftNode.ProposalsRejected rejected -> requests.onRejectedByLeader(rejected.rejection());
             case RaftNode.PeerUnreachable unreachable -> feed(new Event.PeerUnreachable(unreachable.peer()));
-            case RaftNode.PeerDown(long peer) -> onPeerDown(peer);
+            case RaftNode.PeerDown(var down) -> onPeerDown(down);
             case RaftNode.PeerLeft left -> requests.transfers.complete(left.peer(), false);
             case RaftNode.SubmitBatch submit -> submitBatch();
             case RaftNode.ProposeInTerm propose -> onProposeInTerm(propose);
@@ -197,10 +197,10 @@ final class RaftDriver {
         feed(new Event.Receive(message));
     }
 
-    private void onPeerDown(long peer) {
-        if (peer != status().leader()) return;
+    private void onPeerDown(Event.PeerDown down) {
+        if (down.peer() != status().leader()) return;
         dependencies.listener().onEvent(new MemberEvent.LeaderDown());
-        feed(new Event.PeerDown(peer));
+        feed(down);
     }
 
     private void onCampaign(long term, boolean isTransfer) {

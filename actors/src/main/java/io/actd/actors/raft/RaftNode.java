@@ -70,8 +70,8 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
     /** A message to that peer was lost, or the peer is unreachable. */
     public record PeerUnreachable(long peer) implements Shared {}
 
-    /** The process of that peer is gone. */
-    public record PeerDown(long peer) implements Shared {}
+    /** The process of a peer is gone. */
+    public record PeerDown(Event.PeerDown event) implements Shared {}
 
     /** Proposals that a peer forwarded before and presumes lost. */
     public record ProposalResent(Message.ForwardedProposal proposal) implements ForLeader {}

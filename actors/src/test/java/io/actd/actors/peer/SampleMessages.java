@@ -115,6 +115,7 @@ final class SampleMessages {
                 new PeerMessage.RepeatedProposal(
                         new Message.ForwardedProposal(1, 2, 7, Entry.Type.NORMAL, List.of(payload("put a")))),
                 new PeerMessage.Alive(1, 2, null, List.of(), Map.of(), null),
+                new PeerMessage.Probe(1, 2, -7, 3),
                 new PeerMessage.Alive(
                         1,
                         2,

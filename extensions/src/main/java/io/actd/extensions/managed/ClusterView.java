@@ -14,7 +14,8 @@ import java.util.List;
 record ClusterView(
         MembershipSettings settings,
         long leader,
-        List<MemberView> members, List<Long> successors,
+        List<MemberView> members,
+        List<Long> successors,
         long movingFrom,
         boolean transferFailed,
         Duration electionTimeout) {

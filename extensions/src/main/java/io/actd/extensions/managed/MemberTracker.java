@@ -97,7 +97,13 @@ final class MemberTracker {
         var settings = managed.getSettings();
 
         return new ClusterView(
-                settings, member.memberId(), views, member.leaderPolicy().successors(), managed.getMovingFrom(), transferFailed, electionTimeout);
+                settings,
+                member.memberId(),
+                views,
+                member.leaderPolicy().successors(),
+                managed.getMovingFrom(),
+                transferFailed,
+                electionTimeout);
     }
 
     private MemberView observe(ManagedMembership managed, MemberStatus status, boolean caughtUp) {

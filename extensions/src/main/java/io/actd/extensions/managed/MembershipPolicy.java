@@ -223,16 +223,20 @@ final class MembershipPolicy {
                 .thenComparing(BY_NAME);
     }
 
-/** The leader's own policy ranks the successors. This one only prefers those that will keep their vote and the leadership. */
-private Optional<Decision> transfer(Predicate<MemberView> suitable, Cause cause, String reason) {
-return voters.stream()
-.filter(voter -> view.successors().contains(voter.id()) && voter.isAvailable() && voter.is(CAUGHT_UP))
-.filter(suitable)
-.min(first(this::isHealthy).thenComparing(first(this::isPreferredLeader)).thenComparingInt(voter -> view.successors().indexOf(voter.id())))
-.map(voter -> new Decision(Action.TRANSFER_LEADERSHIP, voter, cause, reason, view.movingFrom()));
-}
+    /** The leader's own policy ranks the successors. This one only prefers those that will keep their vote and the leadership. */
+    private Optional<Decision> transfer(Predicate<MemberView> suitable, Cause cause, String reason) {
+        return voters.stream()
+                .filter(voter -> view.successors().contains(voter.id()) && voter.isAvailable() && voter.is(CAUGHT_UP))
+                .filter(suitable)
+                .min(first(this::isHealthy)
+                        .thenComparing(first(this::isPreferredLeader))
+                        .thenComparingInt(voter -> view.successors().indexOf(voter.id())))
+                .map(voter -> new Decision(Action.TRANSFER_LEADERSHIP, voter, cause, reason, view.movingFrom()));
+    }
 
-private boolean isPreferredLeader(MemberView voter) { return isInLeaderZone(voter) && !voter.is(SLOW) && !voter.is(STARTING); }
+    private boolean isPreferredLeader(MemberView voter) {
+        return isInLeaderZone(voter) && !voter.is(SLOW) && !voter.is(STARTING);
+    }
 
     private static Decision move(MemberView voter, MemberView standby, Cause cause, String why) {
         return new Decision(Action.PROMOTE, standby, cause, "takes the vote of " + voter.name() + why, voter.id());

@@ -128,8 +128,9 @@ class MembershipPolicyTest {
         var changes = new ArrayList<String>();
         while (true) {
             var successors = members.stream().map(MemberView::id).collect(Collectors.toCollection(ArrayList::new));
-successors.remove(Long.valueOf(leader));
-view = new ClusterView(settings.build(), leader, members, successors, movingFrom, false, Duration.ofSeconds(1));
+            successors.remove(Long.valueOf(leader));
+            view = new ClusterView(
+                    settings.build(), leader, members, successors, movingFrom, false, Duration.ofSeconds(1));
             long responding = view.voters().stream()
                     .filter(voter -> voter.is(Flag.RESPONDING))
                     .count();

@@ -170,12 +170,12 @@ class DegradedMemberTest {
     }
 
     @Test
-    void storeHangsWhileAnotherMemberIsDown_isNotAliveButKeepsItsClients() throws Exception {
+    void storeHangsWhileAnotherMemberIsDown_isNotAliveAndSendsItsClientsAway() throws Exception {
         start(true);
         members.get(2).node.stop();
         hang(members.get(1), FLUSH);
         awaitStatus(members.get(1), "/livez", 503);
-        assertKeepsItsClients(members.get(1));
+        awaitStatus(members.get(1), "/v3/unknown", 503);
     }
 
     private void assertKeepsItsClients(Running slow) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.actd.actors.api.ServiceStatus.Degradation;
 import io.actd.actors.member.StorageSettings;
 import io.actd.protocol.PutMetadata;
@@ -19,6 +20,7 @@ import io.actd.simulation.cluster.NetworkFaults;
 import io.actd.simulation.cluster.RpcRequest;
 import io.actd.simulation.cluster.SimulatedNetwork.Link;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -100,6 +102,7 @@ class PartialFailuresTest {
             assertTrue(cluster.runUntil(voters == 3 ? 0.1 : 0.3, cluster::hasLeader), "kill " + kills);
             leader.start();
             cluster.awaitAllReady();
+            cluster.runFor(1); // until it has measured that it is well
             assertEquals(kills, elections());
         }
     }
@@ -127,6 +130,44 @@ class PartialFailuresTest {
         dead.forEach(host -> host.stop(ExitCause.KILLED));
         clients.assertWaitAtMost(400, 3);
         assertEquals(1, elections());
+    }
+
+    @Test
+    void leaderDiesWhileTheFirstCandidateHangs_healthyVoterWins() {
+        start(3);
+        var leader = cluster.leader();
+        var hanging = Collections.max(cluster.followers(), Comparator.comparingLong(Host::memberId));
+        var clients = clientsOf(allBut(List.of(leader, hanging)));
+        inject(Slowness.APPLY_HANGS, hanging);
+        cluster.runFor(3);
+        leader.stop(ExitCause.KILLED);
+        clients.assertWaitAtMost(400, 8);
+        assertFalse(hanging.isLeader());
+        assertEquals(1, elections());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, leader, 1", "5, leader, 1", "3, follower, 0", "3, followers, 0", "3, all, 0", "5, all, 0"})
+    void writesExceedTheBandwidth_leadershipMovesOnlyToWiderLinks(int voters, String whose, int handovers) {
+        start(voters);
+        var narrow =
+                switch (whose) {
+                    case "leader" -> List.of(cluster.leader());
+                    case "follower" -> cluster.followers().subList(0, 1);
+                    case "followers" -> cluster.followers();
+                    default -> cluster.hosts;
+                };
+        cluster.network.addFaults(NetworkFaults.bandwidth(MEGABIT_BYTES), link -> narrow.stream()
+                .anyMatch(host -> link.from() == host.address() || link.to() == host.address()));
+        var put =
+                PUT.toBuilder().setValue(ByteString.copyFrom(new byte[20_000])).build();
+        var clients = new TimedClients(
+                cluster,
+                cluster.followers().subList(1, 2),
+                Collections.nCopies(8, put).toArray(Message[]::new));
+        assertEquals(handovers > 0, cluster.runUntil(handovers > 0 ? 20 : 25, () -> elections() > 0));
+        clients.assertWaitAtMost(6_000, 3);
+        assertEquals(handovers, elections());
     }
 
     @Test

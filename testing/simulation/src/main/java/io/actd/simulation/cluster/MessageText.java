@@ -18,6 +18,7 @@ final class MessageText {
                         mix(101, chunk.metadata().index(), chunk.seq());
                     case PeerMessage.SnapshotAck ack -> mix(102, ack.nextSeq(), ack.complete() ? 1 : 0);
                     case PeerMessage.Alive alive -> 103;
+                    case PeerMessage.Probe probe -> 122;
                     case PeerMessage.Leaving leaving -> 106;
                     case PeerMessage.Query query -> 110;
                     case PeerMessage.QueryResponse response ->
@@ -87,6 +88,7 @@ final class MessageText {
                     case PeerMessage.SnapshotAck ack ->
                         "SnapshotAck #" + ack.nextSeq() + (ack.complete() ? " complete" : "") + ack.failure();
                     case PeerMessage.Alive alive -> "Alive";
+                    case PeerMessage.Probe probe -> "Probe " + probe.paddingBytes();
                     case PeerMessage.Leaving leaving -> "Leaving";
                     case PeerMessage.Query query ->
                         "Query " + query.body().getClass().getSimpleName();
