@@ -33,13 +33,18 @@ import io.actd.statemachine.snapshot.SnapshotEncoder;
 import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A member that installs a snapshot ends up equal to the sender, whatever its earlier state (§7). */
 class InstalledStoreTest {
@@ -110,6 +115,10 @@ class InstalledStoreTest {
     }
 
     private StateMachine.LoadedStore received(StateMachine behind, SnapshotEncoder snapshot) {
+        return received(stores, behind, snapshot);
+    }
+
+    private StateMachine.LoadedStore received(StoreDirectories stores, StateMachine behind, SnapshotEncoder snapshot) {
         try (var restorer = stores.newRestorer(StateMachineFixture.CLUSTER_ID, snapshot.metadata())) {
             SnapshotEncoder.Chunk chunk;
             do {
@@ -204,6 +213,38 @@ class InstalledStoreTest {
             var ahead = leader.behind(environment, leader.log.size());
             var loaded = received(ahead, snapshot);
             assertThrows(Invariant.ViolationError.class, () -> ahead.install(loaded));
+        }
+    }
+
+    enum Checkpoint {
+        SENT,
+        NOT_ACCEPTED,
+        DAMAGED
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void senderHasACheckpoint_receiverUsesItOnlyIfItArrivesIntact(Checkpoint checkpoint, @TempDir Path directory)
+            throws IOException {
+        var real = new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
+        var directories = new StoreDirectories(BackendFactory.NATIVE, real, directory);
+        var leader = new RandomLeader(5);
+        leader.some(200);
+        var backend = new BufferedBackend(directories.open("db").backend(), real.failpoints());
+        try (var sender = StateMachine.open(backend, real, StateMachineFixture.OPTIONS, StateMachineFixture.HEADERS);
+                var receiver = leader.behind(real, 10)) {
+            leader.log.forEach(sender::apply);
+            Objects.requireNonNull(sender.beginFlush()).run();
+            sender.store().checkpoint().saveBeforeClose();
+            if (checkpoint == Checkpoint.DAMAGED)
+                Files.write(directory.resolve("db/checkpoint/index"), new byte[20], StandardOpenOption.WRITE);
+            try (var snapshot = SnapshotEncoder.of(sender, StateMachineFixture.CLUSTER_ID, 64)) {
+                if (checkpoint != Checkpoint.NOT_ACCEPTED) snapshot.includeCheckpoint();
+                receiver.install(received(directories, receiver, snapshot)).close();
+            }
+            assertEquals(
+                    checkpoint == Checkpoint.SENT, receiver.store().checkpoint().wasLoaded());
+            assertEqualStates(sender, receiver);
         }
     }
 

@@ -41,6 +41,7 @@ import io.actd.statemachine.lease.LeaseView;
 import io.actd.statemachine.range.ResponseHeaders;
 import io.actd.statemachine.range.ResponseReader;
 import io.actd.statemachine.testkit.Operations;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +79,8 @@ public final class StateMachineFixture implements AutoCloseable {
     private static Disk noDisk() {
         return (Disk) Proxy.newProxyInstance(
                 StateMachineFixture.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("readInParallel"))
+                        return InvocationHandler.invokeDefault(proxy, method, arguments);
                     throw new AssertionError("the state machine used the disk: " + method);
                 });
     }

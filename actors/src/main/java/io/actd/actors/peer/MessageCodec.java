@@ -72,7 +72,8 @@ final class MessageCodec {
                         .setNextSeq(m.nextSeq())
                         .setComplete(m.complete())
                         .setError(m.failure())
-                        .setResumeAfter(m.resumeAfter()));
+                        .setResumeAfter(m.resumeAfter())
+                        .setAcceptsCheckpoint(m.acceptsCheckpoint()));
             case LeaderRequest m -> out.setLeaderRequest(encode(m));
             case PeerMessage.LeaderResponse m -> out.setLeaderResponse(encode(m));
             case PeerMessage.LeaderBatch m -> {
@@ -280,7 +281,14 @@ final class MessageCodec {
             case SNAPSHOT_ACK -> {
                 var m = in.getSnapshotAck();
                 yield new PeerMessage.SnapshotAck(
-                        from, to, m.getTransferId(), m.getNextSeq(), m.getComplete(), m.getError(), m.getResumeAfter());
+                        from,
+                        to,
+                        m.getTransferId(),
+                        m.getNextSeq(),
+                        m.getComplete(),
+                        m.getError(),
+                        m.getResumeAfter(),
+                        m.getAcceptsCheckpoint());
             }
             case LEADER_REQUEST ->
                 new LeaderRequest(from, to, in.getLeaderRequest().getId(), decode(in.getLeaderRequest()));

@@ -114,9 +114,17 @@ public sealed interface PeerMessage {
      * @param complete whether the whole snapshot has arrived, was verified and is durable
      * @param failure why the transfer was aborted; empty otherwise
      * @param resumeAfter the key of the newest revision that the receiver has from an interrupted transfer; empty if none
+     * @param acceptsCheckpoint false for a receiver of release 0.3.0
      */
     record SnapshotAck(
-            long from, long to, long transferId, long nextSeq, boolean complete, String failure, ByteString resumeAfter)
+            long from,
+            long to,
+            long transferId,
+            long nextSeq,
+            boolean complete,
+            String failure,
+            ByteString resumeAfter,
+            boolean acceptsCheckpoint)
             implements PeerMessage {}
 
     /**

@@ -289,7 +289,8 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         var resumeAfter = kept == null ? ByteString.EMPTY : ByteString.copyFrom(kept);
         dependencies
                 .peers()
-                .send(new SnapshotAck(self, chunk.from(), chunk.transferId(), nextSeq, finished, failure, resumeAfter));
+                .send(new SnapshotAck(
+                        self, chunk.from(), chunk.transferId(), nextSeq, finished, failure, resumeAfter, true));
     }
 
     // ---- opening

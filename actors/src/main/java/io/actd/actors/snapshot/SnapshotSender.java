@@ -206,6 +206,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         lastAckNanos = now();
         // The receiver requests chunks that it has already acknowledged, so it has restarted.
         if (ack.nextSeq() == 0 && nextSeq > inFlight.size() + lost.size()) return fail("receiver restarted");
+        if (ack.acceptsCheckpoint()) encoder.includeCheckpoint();
         if (!ack.resumeAfter().isEmpty()) encoder.resumeAfter(ack.resumeAfter().toByteArray());
         for (var chunks : List.of(inFlight, lost)) {
             while (!chunks.isEmpty() && chunks.getFirst().seq() < ack.nextSeq()) {

@@ -36,6 +36,7 @@ import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.statemachine.lease.LeaseChange;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -93,6 +94,8 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     public static Disk noDisk() {
         return (Disk) Proxy.newProxyInstance(
                 SingleMemberLog.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("readInParallel"))
+                        return InvocationHandler.invokeDefault(proxy, method, arguments);
                     throw new AssertionError("somebody used the disk: " + method);
                 });
     }

@@ -65,8 +65,8 @@ final class SampleMessages {
         return Stream.of(
                 new PeerMessage.SnapshotChunk(1, 2, 55, METADATA, 3, true, ByteString.copyFromUtf8("slice"), 20L << 30),
                 new PeerMessage.SnapshotChunk(1, 2, 55, SnapshotMetadata.NONE, 0, false, ByteString.EMPTY, 0),
-                new PeerMessage.SnapshotAck(1, 2, 55, 4, true, "", ByteString.copyFromUtf8("revision")),
-                new PeerMessage.SnapshotAck(1, 2, 55, 2, false, "no space left, größer", ByteString.EMPTY),
+                new PeerMessage.SnapshotAck(1, 2, 55, 4, true, "", ByteString.copyFromUtf8("revision"), true),
+                new PeerMessage.SnapshotAck(1, 2, 55, 2, false, "no space left, größer", ByteString.EMPTY, false),
                 new PeerMessage.Leaving(1, 2, PeerProto.Leaving.getDefaultInstance()),
                 new PeerMessage.Leaving(
                         1,

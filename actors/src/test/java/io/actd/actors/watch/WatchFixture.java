@@ -18,6 +18,7 @@ import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.api.ResponseHeader;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,6 +99,8 @@ final class WatchFixture implements AutoCloseable {
     private static Disk noDisk() {
         return (Disk) Proxy.newProxyInstance(
                 WatchFixture.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("readInParallel"))
+                        return InvocationHandler.invokeDefault(proxy, method, arguments);
                     throw new AssertionError("the store used the disk: " + method);
                 });
     }

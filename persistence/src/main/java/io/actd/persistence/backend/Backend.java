@@ -1,5 +1,6 @@
 package io.actd.persistence.backend;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,14 @@ import org.jspecify.annotations.Nullable;
 public interface Backend extends AutoCloseable {
     /** Returns the value of a key, or null if there is none. */
     byte @Nullable [] get(Bucket bucket, byte[] key);
+
+    /**
+     * Reads a value of bucket {@code key} into a buffer of exactly its length, if that is cheaper than {@link #get}. Returns false otherwise, also for
+     * a value that is absent or damaged, and may then have changed the bytes. The buffer's position stays.
+     */
+    default boolean tryRead(byte[] key, ByteBuffer target) {
+        return false;
+    }
 
     /** Hints that the records which are stored near this one of bucket {@code key} will be read soon. Blocking I/O. */
     default void readAround(byte[] key) {}
@@ -34,6 +43,11 @@ public interface Backend extends AutoCloseable {
      * become durable without the records of other buckets.
      */
     void write(WriteBatch batch, boolean sync);
+
+    /** Adds a put to bucket {@code key} to a batch for the next {@link #write}. A large value may go to its file at once, instead of to the heap. */
+    default void prepare(WriteBatch batch, byte[] key, ByteBuffer value) {
+        batch.put(Bucket.KEY, key, RecordCodec.copyOf(value));
+    }
 
     /**
      * Writes new records of bucket {@code key} ahead of the batch to which they belong. {@link #get} and {@link #scan}
@@ -156,6 +170,11 @@ public interface Backend extends AutoCloseable {
         byte[] key();
 
         byte[] value();
+
+        /** Like {@link #value}, but the bytes are valid only until the cursor moves, so they need not be copied. */
+        default ByteBuffer valueBuffer() {
+            return ByteBuffer.wrap(value());
+        }
 
         /** Returns the {@link Checksum#digest} of the value. A backend that stores it does not read the value. */
         default long digest() {

@@ -3,6 +3,7 @@ package io.actd.persistence.backend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import java.io.Writer;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -68,6 +69,12 @@ public final class BlobBackend implements Backend {
             var stored = database.get(bucket, key);
             return stored == null ? null : resolve(key, stored, reader);
         }
+    }
+
+    @Override
+    public boolean tryRead(byte[] key, ByteBuffer target) {
+        var pointer = pointers.find(key);
+        return pointer != null && files.tryRead(pointer, target);
     }
 
     private byte[] resolve(byte[] key, byte[] stored, BlobFiles.Reader reader) {
@@ -139,10 +146,8 @@ public final class BlobBackend implements Backend {
 
     @Override
     public void readAround(byte[] key) {
-        try (var reader = files.newReader()) {
-            var pointer = pointers.find(key);
-            if (pointer != null && !pointer.isInline()) reader.readAround(pointer);
-        }
+        var pointer = pointers.find(key);
+        if (pointer != null) files.readAround(pointer);
     }
 
     @Override
@@ -171,13 +176,23 @@ public final class BlobBackend implements Backend {
             var stored = new WriteBatch();
             for (var record : batch.mutations()) {
                 var value = record.value();
-                if (value == null || (value.length < sizes.minValueBytes && !BlobPointer.matches(value)))
+                if (value == null
+                        || record.prepared()
+                        || (value.length < sizes.minValueBytes && !BlobPointer.matches(value)))
                     stored.mutations().add(record);
-                else stored.put(record.bucket(), record.key(), writer.append(value));
+                else stored.put(record.bucket(), record.key(), writer.append(ByteBuffer.wrap(value)));
             }
             writer.flush(sync);
             store(stored, sync);
         });
+    }
+
+    @Override
+    public void prepare(WriteBatch batch, byte[] key, ByteBuffer value) {
+        if (value.remaining() < sizes.minValueBytes) Backend.super.prepare(batch, key, value);
+        else
+            exclusively(
+                    () -> batch.mutations().add(new WriteBatch.Mutation(Bucket.KEY, key, writer.append(value), true)));
     }
 
     private void store(WriteBatch stored, boolean sync) {
@@ -301,6 +316,13 @@ public final class BlobBackend implements Backend {
         public byte[] value() {
             if (value == null) value = resolve(pointers.key(), pointers.value(), reader);
             return value;
+        }
+
+        @Override
+        public ByteBuffer valueBuffer() {
+            var pointer = BlobPointer.decode(pointers.value());
+            var buffered = pointer == null ? null : reader.readAhead(pointer);
+            return buffered != null ? buffered : ByteBuffer.wrap(value());
         }
 
         @Override

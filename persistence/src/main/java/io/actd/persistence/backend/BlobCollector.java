@@ -3,6 +3,7 @@ package io.actd.persistence.backend;
 import io.actd.persistence.backend.Backend.BlobUsage;
 import io.actd.persistence.environment.ProgressReporter;
 import java.io.Writer;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -146,7 +147,8 @@ final class BlobCollector {
             for (var remaining = values.iterator(); remaining.hasNext(); ) {
                 var value = remaining.next();
                 try {
-                    copies.add(writer.append(valueReader.read(value.getKey(), value.getValue(), reader)));
+                    copies.add(
+                            writer.append(ByteBuffer.wrap(valueReader.read(value.getKey(), value.getValue(), reader))));
                 } catch (DamagedRecordException e) {
                     remaining.remove(); // its file stays until the record is repaired or compacted
                 }

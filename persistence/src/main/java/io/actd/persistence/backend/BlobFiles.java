@@ -2,6 +2,7 @@ package io.actd.persistence.backend;
 
 import com.google.common.collect.SortedMultiset;
 import com.google.common.collect.TreeMultiset;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.actd.persistence.environment.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +13,10 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +105,40 @@ final class BlobFiles implements AutoCloseable {
         }
     }
 
+    /** See {@link Backend#tryRead}. It needs no {@link Reader}, because it simply fails if the file is deleted meanwhile. */
+    boolean tryRead(BlobPointer pointer, ByteBuffer target) {
+        var file = open.get(pointer.file());
+        try {
+            return file != null
+                    && readUpTo(file, pointer.offset(), target) == pointer.length()
+                    && Checksum.of(target) == pointer.crc();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Fills the buffer, unless the file ends first, and leaves its position. Returns the number of bytes read. */
+    private static int readUpTo(Disk.DiskFile file, long offset, ByteBuffer into) throws IOException {
+        int done = 0;
+        while (done < into.remaining()) {
+            int read = file.read(
+                    into.slice(into.position() + done, Math.min(IO_BYTES, into.remaining() - done)), offset + done);
+            if (read < 0) break;
+            done += read;
+        }
+        return done;
+    }
+
+    /** See {@link Disk.DiskFile#readAround}. */
+    void readAround(BlobPointer pointer) {
+        var file = open.get(pointer.file());
+        try {
+            if (file != null) file.readAround(pointer.offset());
+        } catch (IOException e) {
+            log.debug("failed to read around byte {} of {}", pointer.offset(), path(pointer.file()), e);
+        }
+    }
+
     /** Keeps the files of all pointers that the caller reads from the database from now on, until it is closed. */
     synchronized Reader newReader() {
         readerEpochs.add(epoch);
@@ -167,9 +205,11 @@ final class BlobFiles implements AutoCloseable {
         byte[] read(BlobPointer pointer) {
             var file = open.get(pointer.file());
             if (file == null) throw damaged(pointer, "the file is missing", NO_BYTES);
+            var buffered = readAhead(pointer);
+            if (buffered != null) return RecordCodec.copyOf(buffered);
             var value = new byte[pointer.length()];
             try {
-                if (!copyFromReadAhead(file, pointer, value) && readUpTo(file, pointer.offset(), value) < value.length)
+                if (readUpTo(file, pointer.offset(), ByteBuffer.wrap(value)) < value.length)
                     throw damaged(pointer, "the file is truncated", NO_BYTES);
             } catch (IOException e) {
                 if (closed) throw failure(e);
@@ -192,52 +232,39 @@ final class BlobFiles implements AutoCloseable {
         }
 
         private DamagedRecordException damaged(BlobPointer pointer, String detail, byte[] found) {
-            previous = null; // the fault may be in other bytes that were read ahead
+
             return new DamagedRecordException(path(pointer.file()), detail, found, pointer.crc());
         }
 
-        /** A scan of small values reads many of them with one system call. Returns false if this value has to be read by itself. */
-        private boolean copyFromReadAhead(Disk.DiskFile file, BlobPointer pointer, byte[] value) throws IOException {
+        /**
+         * A scan of small values reads many of them with one system call. Returns the intact value, which is valid until the next read, or null if it has
+         * to be read by itself.
+         */
+        @Nullable
+        ByteBuffer readAhead(BlobPointer pointer) {
             var before = previous;
             previous = pointer;
             boolean follows = before != null
                     && before.file() == pointer.file()
-                    && pointer.offset() > before.offset()
+                    && pointer.offset() >= before.offset()
                     && pointer.offset() - before.offset() <= MAX_READ_AHEAD_STEP_BYTES;
             sequentialReads = follows ? sequentialReads + 1 : 0;
             if (!follows) aheadBytes = 0;
-            if (sequentialReads < MIN_SEQUENTIAL_READS || value.length > MAX_READ_AHEAD_STEP_BYTES) return false;
-            if (aheadBytes == 0 || pointer.offset() - aheadOffset + value.length > aheadBytes) {
+            if (sequentialReads < MIN_SEQUENTIAL_READS || pointer.length() > MAX_READ_AHEAD_STEP_BYTES) return null;
+            if (aheadBytes == 0 || pointer.offset() - aheadOffset + pointer.length() > aheadBytes) {
                 if (ahead.length == 0) ahead = new byte[READ_AHEAD_BYTES];
                 aheadOffset = pointer.offset();
-                aheadBytes = 0; // in case the read fails
-                aheadBytes = readUpTo(file, aheadOffset, ahead);
-                if (aheadBytes < value.length) return false;
+                var file = open.get(pointer.file());
+                try {
+                    aheadBytes = file == null ? 0 : readUpTo(file, aheadOffset, ByteBuffer.wrap(ahead));
+                } catch (IOException e) {
+                    previous = null; // the fault may be in another value
+                    return null;
+                }
+                if (aheadBytes < pointer.length()) return null;
             }
-            System.arraycopy(ahead, pointer.offset() - aheadOffset, value, 0, value.length);
-            return true;
-        }
-
-        /** Fills the array, unless the file ends first. Returns the number of bytes read. */
-        private static int readUpTo(Disk.DiskFile file, long offset, byte[] into) throws IOException {
-            int done = 0;
-            while (done < into.length) {
-                int read =
-                        file.read(ByteBuffer.wrap(into, done, Math.min(IO_BYTES, into.length - done)), offset + done);
-                if (read < 0) break;
-                done += read;
-            }
-            return done;
-        }
-
-        /** See {@link Disk.DiskFile#readAround}. */
-        void readAround(BlobPointer pointer) {
-            var file = open.get(pointer.file());
-            try {
-                if (file != null) file.readAround(pointer.offset());
-            } catch (IOException e) {
-                log.debug("failed to read around byte {} of {}", pointer.offset(), path(pointer.file()), e);
-            }
+            var value = ByteBuffer.wrap(ahead, pointer.offset() - aheadOffset, pointer.length());
+            return Checksum.of(value) == pointer.crc() ? value : null;
         }
 
         /** Returns another reader that keeps the same files. */
@@ -267,19 +294,22 @@ final class BlobFiles implements AutoCloseable {
         private int written;
         private int synced;
 
+        /** The last sync that was started. It covers {@link #synced} bytes once it has succeeded. */
+        private Future<?> syncing = CompletableFuture.completedFuture(null);
+
         Writer(int fileBytes) {
             this.fileBytes = fileBytes;
         }
 
         /** Returns the encoded pointer, which is valid after the next {@link #flush}. */
-        byte[] append(byte[] value) {
+        byte[] append(ByteBuffer value) {
             if (written + buffer.position() >= fileBytes) seal();
             if (file == null) create();
-            var pointer = new BlobPointer(number, written + buffer.position(), value.length, Checksum.of(value));
-            for (int done = 0; done < value.length; ) {
+            var pointer = new BlobPointer(number, written + buffer.position(), value.remaining(), Checksum.of(value));
+            for (int done = 0; done < pointer.length(); ) {
                 if (!buffer.hasRemaining()) flush(false);
-                int length = Math.min(buffer.remaining(), value.length - done);
-                buffer.put(value, done, length);
+                int length = Math.min(buffer.remaining(), pointer.length() - done);
+                buffer.put(value.slice(value.position() + done, length));
                 done += length;
             }
             return pointer.encode();
@@ -311,11 +341,15 @@ final class BlobFiles implements AutoCloseable {
                 buffer.clear();
                 written += length;
                 grow(number, length);
-                if (written - synced <= (sync ? 0 : MAX_UNSYNCED_BYTES)) return;
-                current.sync();
+                if (!sync && written - synced <= MAX_UNSYNCED_BYTES) return;
+                Uninterruptibles.getUninterruptibly(syncing);
+                if (!sync) syncing = current.startSync();
+                else if (written > synced) current.sync();
                 synced = written;
             } catch (IOException e) {
                 throw failure(e);
+            } catch (ExecutionException e) {
+                throw failure(new IOException(e.getMessage(), e));
             }
         }
 

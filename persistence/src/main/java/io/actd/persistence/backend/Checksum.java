@@ -1,5 +1,6 @@
 package io.actd.persistence.backend;
 
+import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
@@ -43,6 +44,13 @@ public final class Checksum {
     public static int of(byte[] bytes) {
         var crc = new CRC32C();
         crc.update(bytes);
+        return (int) crc.getValue();
+    }
+
+    /** Returns the CRC-32C of the remaining bytes, and leaves the position. */
+    static int of(ByteBuffer bytes) {
+        var crc = new CRC32C();
+        crc.update(bytes.duplicate());
         return (int) crc.getValue();
     }
 

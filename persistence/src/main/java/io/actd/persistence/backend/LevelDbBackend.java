@@ -46,8 +46,8 @@ import org.jspecify.annotations.Nullable;
 public final class LevelDbBackend implements Backend {
     private static final int WRITE_BUFFER_BYTES = 4 << 20;
     private static final long BLOCK_CACHE_BYTES = 32 << 20;
-    /** LevelDB maps each open table, and what it has read counts as resident until the table is closed. Ten of these are not tables. */
-    private static final int MAX_MAPPED_FILES = 42;
+    /** LevelDB verifies the checksum of a whole block for each random read, without the CPU's instruction for it. */
+    private static final int LEVELDB_BLOCK_BYTES = 1 << 10;
 
     /**
      * Unsynced records are flushed to a table at this size. Syncing a larger table would stall the disk for other
@@ -147,7 +147,7 @@ public final class LevelDbBackend implements Backend {
                 .writeBufferSize(WRITE_BUFFER_BYTES)
                 .cacheSize(BLOCK_CACHE_BYTES)
                 .compressionType(CompressionType.NONE);
-        if (engine == StorageEngine.LEVELDB) options.maxOpenFiles(MAX_MAPPED_FILES);
+        if (engine == StorageEngine.LEVELDB) options.blockSize(LEVELDB_BLOCK_BYTES);
         try {
             requireSpace(disk, directory, SPACE_FOR_COMPACTION_BYTES);
             LevelDbLogs.prepareReplay(directory, engine);

@@ -215,6 +215,16 @@ public final class SplitBackend implements Backend {
     }
 
     @Override
+    public boolean tryRead(byte[] key, ByteBuffer target) {
+        return readable.covers(key) && revisions.tryRead(key, target);
+    }
+
+    @Override
+    public void prepare(WriteBatch batch, byte[] key, ByteBuffer value) {
+        revisions.prepare(batch, key, value);
+    }
+
+    @Override
     public View view() {
         while (true) {
             long started = writesStarted.get();

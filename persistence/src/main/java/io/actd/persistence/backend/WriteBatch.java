@@ -10,20 +10,21 @@ public final class WriteBatch {
      * One put or deletion. Never compared, so array components are harmless.
      *
      * @param value null for a deletion
+     * @param prepared whether {@link Backend#prepare} has replaced the value with what the database stores
      */
     @SuppressWarnings("ArrayRecordComponent")
-    public record Mutation(Bucket bucket, byte[] key, byte @Nullable [] value) {}
+    public record Mutation(Bucket bucket, byte[] key, byte @Nullable [] value, boolean prepared) {}
 
     private final List<Mutation> mutations = new ArrayList<>();
 
     /** Appends a put. The arrays are retained, not copied. */
     public void put(Bucket bucket, byte[] key, byte[] value) {
-        mutations.add(new Mutation(bucket, key, value));
+        mutations.add(new Mutation(bucket, key, value, false));
     }
 
     /** Appends a deletion. The array is retained, not copied. */
     public void delete(Bucket bucket, byte[] key) {
-        mutations.add(new Mutation(bucket, key, null));
+        mutations.add(new Mutation(bucket, key, null, false));
     }
 
     /** Returns the live, modifiable list of mutations. */

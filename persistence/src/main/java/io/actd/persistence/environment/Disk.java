@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /** The file system interface. A simulated disk may lose everything that was not synced. */
 public interface Disk {
@@ -51,6 +53,14 @@ public interface Disk {
     /** Makes names created, renamed or deleted in this directory durable. */
     void syncDirectory(Path directory) throws IOException;
 
+    /**
+     * Runs a task once or several times, in parallel if the disk has idle threads for reads. Returns when all runs have ended, and throws what
+     * one of them has thrown.
+     */
+    default void readInParallel(Runnable reads) {
+        reads.run();
+    }
+
     /** An open file. */
     interface DiskFile extends AutoCloseable {
         long size() throws IOException;
@@ -90,6 +100,12 @@ public interface Disk {
 
         /** Returns only when everything written is durable. A failure leaves the file in an unknown state. */
         void sync() throws IOException;
+
+        /** Like {@link #sync}, but it may run while the caller writes on. The caller must check the result before it relies on any later sync. */
+        default Future<?> startSync() throws IOException {
+            sync();
+            return CompletableFuture.completedFuture(null);
+        }
 
         void truncate(long size) throws IOException;
 

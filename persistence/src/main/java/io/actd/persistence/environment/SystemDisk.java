@@ -1,5 +1,7 @@
 package io.actd.persistence.environment;
 
+import com.google.common.base.Suppliers;
+import com.google.common.base.Throwables;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.sun.management.OperatingSystemMXBean;
@@ -13,12 +15,47 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The host's file system. Thread-safe, but each open file must be written by one thread at a time. */
 public final class SystemDisk implements Disk {
+    private static final int MAX_THREADS = 15;
+
+    /** The JDK has no asynchronous I/O for files. The threads end when they are idle. */
+    private static final ExecutorService THREADS = new ThreadPoolExecutor(
+            0,
+            MAX_THREADS,
+            1,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            Thread.ofPlatform().name("actd-disk-io-", 1).daemon().factory(),
+            new ThreadPoolExecutor.CallerRunsPolicy());
+
+    @Override
+    public void readInParallel(Runnable reads) {
+        var running = new CompletableFuture<?>[MAX_THREADS + 1];
+        Arrays.setAll(running, i -> CompletableFuture.runAsync(reads, THREADS));
+        try {
+            CompletableFuture.allOf(running).join();
+        } catch (CompletionException e) {
+            Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));
+            throw e;
+        }
+    }
+
     @Override
     public boolean exists(Path path) {
         return Files.exists(path);
@@ -99,6 +136,12 @@ public final class SystemDisk implements Disk {
 
         private static final long MIN_FREE_MEMORY_BYTES = 256 << 20;
 
+        /** The JDK reports the free memory of the container if that has a limit, and does not count the page cache as free. It reads several files for that. */
+        private static final Supplier<Boolean> HAS_FREE_MEMORY = Suppliers.memoizeWithExpiration(
+                () -> ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+                        && system.getFreeMemorySize() > MIN_FREE_MEMORY_BYTES,
+                Duration.ofMillis(100));
+
         /** Initialized on first use. Nobody looks at the bytes, so all threads share them. */
         private static final class Discarded {
             static final ByteBuffer BYTES = ByteBuffer.allocateDirect(READ_AROUND_BYTES);
@@ -106,11 +149,9 @@ public final class SystemDisk implements Disk {
             private Discarded() {}
         }
 
-        /** The JDK reports the free memory of the container if that has a limit, and does not count the page cache as free. */
         @Override
         public void readAround(long position) throws IOException {
-            if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-                    && system.getFreeMemorySize() > MIN_FREE_MEMORY_BYTES)
+            if (HAS_FREE_MEMORY.get())
                 channel.read(Discarded.BYTES.duplicate(), position - position % READ_AROUND_BYTES);
         }
 
@@ -143,6 +184,14 @@ public final class SystemDisk implements Disk {
         @Override
         public void sync() throws IOException {
             channel.force(false);
+        }
+
+        @Override
+        public Future<?> startSync() {
+            return THREADS.submit(() -> {
+                sync();
+                return null;
+            });
         }
 
         @Override

@@ -97,7 +97,7 @@ public final class MvccStore {
         this.space = new StoreSpace(backend, environment, loaded.all(), this::revision);
         this.checkpoint = new IndexCheckpoint(loaded, space, listeners);
         this.compactor = new Compactor(loaded, space, checkpoint, openReads);
-        var records = new KeyValueReader(backend, cache, environment.clock());
+        var records = new KeyValueReader(backend, cache, environment);
         this.reader = new StoreReader(index, records, openReads, space, compactor::compactedRevision);
         this.keyCount = index.liveKeys();
         // FM-66; R-9: never below the last accepted compaction.

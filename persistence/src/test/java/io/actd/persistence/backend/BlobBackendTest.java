@@ -3,6 +3,7 @@ package io.actd.persistence.backend;
 import static org.junit.jupiter.api.Assertions.*;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +15,7 @@ import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.persistence.testkit.SimulatedDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -75,6 +77,8 @@ final class BlobBackendTest {
         var expected = new Checksum();
         model.forEach((key, value) -> {
             assertArrayEquals(value.toByteArray(), backend.get(Bucket.KEY, RecordCodec.uint64(key)));
+            var direct = ByteBuffer.allocate(value.size());
+            if (backend.tryRead(RecordCodec.uint64(key), direct)) assertEquals(value, ByteString.copyFrom(direct));
             expected.append(RecordCodec.uint64(key));
             expected.append(value.toByteArray());
         });
@@ -291,5 +295,21 @@ final class BlobBackendTest {
         assertThrows(UncheckedIOException.class, () -> append(20));
         assertThrows(UncheckedIOException.class, () -> backend.collectBlobs(true, () -> {}));
         assertTrue(disk.list(BLOBS).containsAll(files));
+    }
+
+    @Test
+    void tryRead_returnsOnlyAnIntactValue() throws IOException {
+        var key = RecordCodec.uint64(1);
+        var batch = new WriteBatch();
+        backend.prepare(batch, key, ByteBuffer.allocate(100).put(7, (byte) 1));
+        backend.write(batch, true);
+        while (backend.loadPointers()) {}
+        var value = ByteBuffer.allocate(100);
+        assertTrue(backend.tryRead(key, value));
+        assertEquals(1, value.get(7));
+        try (var file = disk.open(BLOBS.resolve(disk.list(BLOBS).getFirst()))) {
+            file.writeZeros(0, 10);
+        }
+        assertFalse(backend.tryRead(key, value));
     }
 }

@@ -111,7 +111,7 @@ public final class MemoryBackend implements Backend {
         sequence++;
         for (var record : batch.mutations()) {
             var before = set(record);
-            if (!sync) undo.push(new WriteBatch.Mutation(record.bucket(), record.key(), before));
+            if (!sync) undo.push(new WriteBatch.Mutation(record.bucket(), record.key(), before, false));
         }
         if (sync) undo.clear();
     }

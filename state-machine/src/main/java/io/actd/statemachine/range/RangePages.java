@@ -28,8 +28,8 @@ public final class RangePages implements AutoCloseable {
     /** A chunk has about this fraction of the memory for responses, so that many streams can run at the same time. */
     private static final int CHUNKS_PER_SHARE = 128;
 
-    /** Larger chunks are slower, because their copies do not stay in the CPU's cache. */
-    private static final int CHUNK_BYTES = 128 << 10;
+    /** Each chunk passes three threads, and has a fixed cost in the client too. */
+    private static final int CHUNK_BYTES = 768 << 10;
 
     private final Supplier<MvccStore> stores;
     private final ResponseHeaders headers;

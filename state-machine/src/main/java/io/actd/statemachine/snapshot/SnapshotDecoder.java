@@ -1,9 +1,6 @@
 package io.actd.statemachine.snapshot;
 
-import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.mvcc.revision.RevisionRecords;
 import java.nio.ByteBuffer;
-import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -13,9 +10,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotDecoder {
 
+    /** Receives a record. The type is the number of a bucket or a constant of the encoder. The value is valid only during the call. */
+    interface Sink {
+        void accept(byte type, byte[] key, ByteBuffer value);
+    }
+
     private final SnapshotHeader expected;
-    private final RevisionRecords.BucketWriter sink;
-    private final BiConsumer<byte[], byte[]> digests;
+    private final Sink sink;
     private final CRC32C crc = new CRC32C();
     /** The bytes between position and limit are not decoded yet. */
     private ByteBuffer pending = ByteBuffer.allocate(0);
@@ -24,9 +25,7 @@ final class SnapshotDecoder {
     private long recordCount;
     private boolean finished;
 
-    /** @param digests receives the key and the digest of each revision that was sent without its value */
-    SnapshotDecoder(SnapshotHeader expected, RevisionRecords.BucketWriter sink, BiConsumer<byte[], byte[]> digests) {
-        this.digests = digests;
+    SnapshotDecoder(SnapshotHeader expected, Sink sink) {
         this.expected = expected;
         this.sink = sink;
     }
@@ -97,16 +96,13 @@ final class SnapshotDecoder {
             throw new CorruptSnapshotException("negative record size after record " + recordCount);
         if (pending.remaining() < (long) SnapshotEncoder.RECORD_HEADER_BYTES + keyBytes + valueBytes) return false;
         byte type = pending.get();
-        var bucket = Bucket.ofNumber(type);
-        if (bucket == null && type != SnapshotEncoder.DIGEST)
-            throw new CorruptSnapshotException("unknown bucket after record " + recordCount);
+
         pending.position(at + SnapshotEncoder.RECORD_HEADER_BYTES);
         var key = new byte[keyBytes];
-        var value = new byte[valueBytes];
-        pending.get(key).get(value);
+        var value = pending.get(key).slice(pending.position(), valueBytes);
+        pending.position(pending.position() + valueBytes);
         recordCount++;
-        if (bucket == null) digests.accept(key, value);
-        else sink.put(bucket, key, value);
+        sink.accept(type, key, value);
         return true;
     }
 }

@@ -3,9 +3,11 @@ package io.actd.statemachine.snapshot;
 import com.google.common.primitives.Longs;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.environment.Disk;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.ConsistentIndex;
 import io.actd.statemachine.StateMachine;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -28,6 +30,9 @@ public final class SnapshotEncoder implements AutoCloseable {
     /** Takes the place of the bucket in a record that has the {@link Backend.Cursor#digest digest} of a revision instead of its value. */
     static final byte DIGEST = -1;
 
+    /** Takes the place of the bucket in a record whose value is the next part of the file of the index checkpoint. */
+    static final byte CHECKPOINT = -2;
+
     /** A chunk ends early once its digests stand for this many chunks, so that each chunk is verified in a short time. */
     private static final int MAX_DIGESTED_CHUNKS = 16;
 
@@ -44,9 +49,15 @@ public final class SnapshotEncoder implements AutoCloseable {
     private final int chunkBytes;
     private final CRC32C crc = new CRC32C();
     /** Encoded bytes that are not in a chunk yet. The first fragment may be partly consumed. */
-    private final Deque<byte[]> fragments = new ArrayDeque<>();
+    private final Deque<ByteBuffer> fragments = new ArrayDeque<>();
 
-    private int firstFragmentOffset;
+    private Disk.@Nullable DiskFile checkpoint;
+
+    /** The size of that file before the view was taken. Later segments may be ahead of the view. */
+    private long checkpointBytes;
+
+    private long checkpointOffset;
+    private boolean includesCheckpoint;
     private int nextBucket;
     private Backend.@Nullable Cursor records;
     private long recordCount;
@@ -58,7 +69,7 @@ public final class SnapshotEncoder implements AutoCloseable {
         this.view = view;
         this.metadata = ConsistentIndex.read(view);
         this.chunkBytes = chunkBytes;
-        fragments.add(new SnapshotHeader(clusterId, metadata).encode());
+        fragments.add(ByteBuffer.wrap(new SnapshotHeader(clusterId, metadata).encode()));
     }
 
     /**
@@ -66,7 +77,18 @@ public final class SnapshotEncoder implements AutoCloseable {
      * discarded.
      */
     public static SnapshotEncoder of(StateMachine state, long clusterId, int chunkBytes) {
-        return of(state.maintenance().flushedView(), clusterId, chunkBytes);
+        var checkpoint = state.store().checkpoint();
+        long bytes = checkpoint.sizeBytes();
+        var file = checkpoint.openFile();
+        try {
+            var encoder = of(state.maintenance().flushedView(), clusterId, chunkBytes);
+            encoder.checkpoint = file;
+            encoder.checkpointBytes = bytes;
+            return encoder;
+        } catch (RuntimeException e) {
+            closeQuietly(file);
+            throw e;
+        }
     }
 
     /** Takes ownership of the view. */
@@ -96,6 +118,11 @@ public final class SnapshotEncoder implements AutoCloseable {
         resumeAfter = key;
     }
 
+    /** Appends the checkpoint of the key index to the records, so that the receiver need not read them again. Release 0.3.0 cannot decode it. */
+    public void includeCheckpoint() {
+        includesCheckpoint = true;
+    }
+
     /** Returns the next chunk. Must not be called after the last one. */
     public Chunk next() {
         var chunk = new byte[chunkBytes];
@@ -105,14 +132,10 @@ public final class SnapshotEncoder implements AutoCloseable {
                 resumeAfter == null ? Long.MAX_VALUE : recordBytes + (long) MAX_DIGESTED_CHUNKS * chunkBytes;
         while (at < end && (!fragments.isEmpty() || recordBytes < maxRecordBytes) && hasFragment()) {
             var fragment = fragments.getFirst();
-            int length = Math.min(end - at, fragment.length - firstFragmentOffset);
-            System.arraycopy(fragment, firstFragmentOffset, chunk, at, length);
+            int length = Math.min(end - at, fragment.remaining());
+            fragment.get(chunk, at, length);
             at += length;
-            firstFragmentOffset += length;
-            if (firstFragmentOffset == fragment.length) {
-                fragments.removeFirst();
-                firstFragmentOffset = 0;
-            }
+            if (!fragment.hasRemaining()) fragments.removeFirst();
         }
         if (at == 0) throw new IllegalStateException("the snapshot has no more chunks");
         crc.update(chunk, 0, at);
@@ -129,8 +152,8 @@ public final class SnapshotEncoder implements AutoCloseable {
     private void encodeNext() {
         var current = records;
         if (current == null) {
-            if (nextBucket == BUCKETS.length) encodeTrailer();
-            else records = view.scan(BUCKETS[nextBucket++], new byte[0], null);
+            if (nextBucket < BUCKETS.length) records = view.scan(BUCKETS[nextBucket++], new byte[0], null);
+            else if (!encodeCheckpointPart()) encodeTrailer();
         } else if (current.next()) {
             encodeRecord(BUCKETS[nextBucket - 1], current);
         } else {
@@ -144,20 +167,34 @@ public final class SnapshotEncoder implements AutoCloseable {
         if (bucket == Bucket.KEY && resumeAfter != null && Arrays.compareUnsigned(key, resumeAfter) <= 0) {
             long digest = record.digest();
             recordBytes += key.length + (digest >>> Integer.SIZE);
-            encodeRecord(DIGEST, key, Longs.toByteArray(digest));
+            encodeRecord(DIGEST, key, ByteBuffer.wrap(Longs.toByteArray(digest)));
         } else {
-            var value = record.value();
-            recordBytes += (long) key.length + value.length;
+            var value = record.valueBuffer();
+            recordBytes += (long) key.length + value.remaining();
             encodeRecord(bucket.number(), key, value);
         }
     }
 
-    private void encodeRecord(byte type, byte[] key, byte[] value) {
+    private void encodeRecord(byte type, byte[] key, ByteBuffer value) {
         var head = ByteBuffer.allocate(RECORD_HEADER_BYTES + key.length);
-        head.put(type).putInt(key.length).putInt(value.length).put(key);
-        fragments.add(head.array());
-        if (value.length > 0) fragments.add(value);
+        head.put(type).putInt(key.length).putInt(value.remaining()).put(key);
+        fragments.add(head.flip());
+        if (value.hasRemaining()) fragments.add(value);
         recordCount++;
+    }
+
+    /** Returns false at the end of the file, or if it cannot be read. The receiver then reads the records that its part does not cover. */
+    private boolean encodeCheckpointPart() {
+        if (checkpoint == null || !includesCheckpoint || checkpointOffset == checkpointBytes) return false;
+        var part = ByteBuffer.allocate((int) Math.min(chunkBytes, checkpointBytes - checkpointOffset));
+        try {
+            if (checkpoint.read(part, checkpointOffset) <= 0) return false;
+        } catch (IOException e) {
+            return false;
+        }
+        checkpointOffset += part.position();
+        encodeRecord(CHECKPOINT, new byte[0], part.flip());
+        return true;
     }
 
     private void encodeTrailer() {
@@ -165,13 +202,23 @@ public final class SnapshotEncoder implements AutoCloseable {
         fragments.add(ByteBuffer.allocate(TRAILER_BYTES)
                 .put(TRAILER)
                 .putLong(recordCount)
-                .array());
+                .flip());
     }
 
     /** Idempotent. */
     @Override
     public void close() {
+        closeQuietly(checkpoint);
+        checkpoint = null;
         if (records != null) records.close();
         view.close();
+    }
+
+    private static void closeQuietly(Disk.@Nullable DiskFile file) {
+        try {
+            if (file != null) file.close();
+        } catch (IOException ignored) {
+            // The file was only read.
+        }
     }
 }

@@ -4,13 +4,18 @@ import com.google.common.primitives.Longs;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.Checksum;
+import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.mvcc.checkpoint.ReceivedChanges;
+import io.actd.persistence.mvcc.checkpoint.IndexCheckpoint;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.ConsistentIndex;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +35,16 @@ public final class SnapshotRestorer implements AutoCloseable {
     /** The size of a batch, as a multiple of the chunk size. An interruption loses at most one batch. */
     private static final int BATCH_CHUNKS = 16;
 
+    /** Large values do not stay on the heap, so a batch of revisions grows to this size, or to a sixteenth of what has arrived. */
+    private static final int MAX_BATCH_CHUNKS = 128;
+
     private static final int MAX_BATCH_RECORDS = 30_000;
     private static final byte[] FIRST = {};
 
     private final Backend backend;
     private final Failpoints failpoints;
     private final SnapshotDecoder decoder;
-    private final ReceivedChanges changes;
+    private final Disk disk;
     private final byte @Nullable [] resumeAfter;
     private final WriteBatch completion = new WriteBatch();
     private WriteBatch batch = new WriteBatch();
@@ -55,11 +63,12 @@ public final class SnapshotRestorer implements AutoCloseable {
     SnapshotRestorer(Backend backend, Environment environment, long clusterId, SnapshotMetadata metadata) {
         this.backend = backend;
         this.failpoints = environment.failpoints();
-        this.decoder = new SnapshotDecoder(new SnapshotHeader(clusterId, metadata), this::put, this::compare);
+        this.decoder = new SnapshotDecoder(new SnapshotHeader(clusterId, metadata), this::accept);
         clear(Bucket.META); // first, because it has the consistent index
         EnumSet.complementOf(EnumSet.of(Bucket.KEY, Bucket.META)).forEach(this::clear);
         this.resumeAfter = newestRevision(backend);
-        this.changes = new ReceivedChanges(environment.disk(), backend.checkpointTarget());
+        this.disk = environment.disk();
+        inCheckpointDirectory(disk::delete);
         if (resumeAfter != null) kept = backend.scan(Bucket.KEY, FIRST, null);
     }
 
@@ -91,19 +100,53 @@ public final class SnapshotRestorer implements AutoCloseable {
         return recordBytes;
     }
 
-    private void put(Bucket bucket, byte[] key, byte[] value) {
+    private void accept(byte type, byte[] key, ByteBuffer value) {
+        var bucket = Bucket.ofNumber(type);
+        if (bucket != null) put(bucket, key, value);
+        else if (type == SnapshotEncoder.DIGEST) compare(key, RecordCodec.copyOf(value));
+        else if (type == SnapshotEncoder.CHECKPOINT)
+            inCheckpointDirectory(directory -> appendToCheckpoint(directory, value));
+        else throw new CorruptSnapshotException("unknown bucket " + type);
+    }
+
+    private void put(Bucket bucket, byte[] key, ByteBuffer value) {
         if (bucket == Bucket.KEY && kept != null && Arrays.compareUnsigned(key, resumeAfter) <= 0) {
-            compare(key, digest(value));
+            compare(key, digest(RecordCodec.copyOf(value)));
             return;
         }
         // The backend must not take the deletions for a part of the compaction that bucket meta records.
         if (bucket != Bucket.KEY && !deletions.isEmpty()) write();
-        (ConsistentIndex.isIndex(bucket, key) ? completion : batch).put(bucket, key, value);
-        batchBytes += (long) key.length + value.length;
-        recordBytes += (long) key.length + value.length;
-        if (bucket != Bucket.KEY) return;
-        changes.add(key, value);
-        skipKeptTo(key);
+        batchBytes += (long) key.length + value.remaining();
+        recordBytes += (long) key.length + value.remaining();
+        if (bucket == Bucket.KEY) {
+            backend.prepare(batch, key, value);
+            skipKeptTo(key);
+        } else {
+            (ConsistentIndex.isIndex(bucket, key) ? completion : batch).put(bucket, key, RecordCodec.copyOf(value));
+        }
+    }
+
+    /** The load verifies the file, and that it matches the store. */
+    private void appendToCheckpoint(Path directory, ByteBuffer part) throws IOException {
+        disk.createDirectories(directory);
+        try (var file = disk.open(directory.resolve(IndexCheckpoint.NAME))) {
+            if (file.size() == 0) disk.syncDirectory(directory);
+            file.write(new ByteBuffer[] {part}, file.size());
+            file.sync();
+        }
+    }
+
+    private interface DirectoryAction {
+        void run(Path directory) throws IOException;
+    }
+
+    private void inCheckpointDirectory(DirectoryAction action) {
+        var target = backend.checkpointTarget();
+        try {
+            if (target != null) action.run(target.directory());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void compare(byte[] key, byte[] digest) {
@@ -111,7 +154,7 @@ public final class SnapshotRestorer implements AutoCloseable {
         if (value == null || !Arrays.equals(digest(value), digest))
             throw new CorruptSnapshotException("the revisions from the interrupted transfer differ from the sender's");
         recordBytes += (long) key.length + value.length;
-        changes.add(key, value);
+
         if (Arrays.equals(key, resumeAfter)) closeKept();
     }
 
@@ -165,8 +208,13 @@ public final class SnapshotRestorer implements AutoCloseable {
             throw new CorruptSnapshotException(
                     last ? "the snapshot is truncated" : "the trailer is not in the last chunk");
         if (last) complete();
-        else if (batchBytes >= (long) BATCH_CHUNKS * chunkBytes
-                || batch.mutations().size() >= MAX_BATCH_RECORDS) write();
+        else if (isBatchFull()) write();
+    }
+
+    private boolean isBatchFull() {
+        boolean grows = !batch.isEmpty() && batch.mutations().getLast().bucket() == Bucket.KEY;
+        long chunks = grows ? Math.clamp(recordBytes / chunkBytes / 16, BATCH_CHUNKS, MAX_BATCH_CHUNKS) : BATCH_CHUNKS;
+        return batchBytes >= chunks * chunkBytes || batch.mutations().size() >= MAX_BATCH_RECORDS;
     }
 
     private void complete() {
@@ -175,7 +223,7 @@ public final class SnapshotRestorer implements AutoCloseable {
             throw new CorruptSnapshotException("the interrupted transfer had newer revisions than the sender");
         write();
         if (completion.isEmpty()) throw new CorruptSnapshotException("the snapshot has no consistent index");
-        changes.finish();
+
         failpoints.hit("copy-before-complete");
         backend.write(completion, true);
         complete = true;
@@ -192,9 +240,7 @@ public final class SnapshotRestorer implements AutoCloseable {
     /** Closes the backend, unless {@link #takeBackend} was called. */
     @Override
     public void close() {
-        try (changes) {
-            closeKept();
-            if (!backendTaken) backend.close();
-        }
+        closeKept();
+        if (!backendTaken) backend.close();
     }
 }

@@ -145,6 +145,24 @@ public final class IndexCheckpoint {
         return valid.isEmpty() ? -1 : valid.getLast().trailer().revision();
     }
 
+    /** Returns the length of the valid part of the file. Thread-safe. */
+    public long sizeBytes() {
+        var valid = segments;
+        return valid.isEmpty() ? 0 : valid.getLast().end();
+    }
+
+    /** Opens the file for a snapshot, or returns null if there is none. It suits any later flush, as it would after a crash. Thread-safe. */
+    public Disk.@Nullable DiskFile openFile() {
+        var target = backend.stored().checkpointTarget();
+        try {
+            return target == null || segments.isEmpty()
+                    ? null
+                    : environment.disk().openReadOnly(target.directory().resolve(NAME));
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
     /** Returns whether the store was loaded from a checkpoint. The load has then skipped records, whose checksums only a scrub verifies. */
     public boolean wasLoaded() {
         return loadedFromFile;

@@ -21,7 +21,6 @@ import io.actd.persistence.mvcc.revision.WriteListener;
 import io.actd.persistence.mvcc.space.RecordCount;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,11 +106,7 @@ public final class StoreLoader {
     private void replay() {
         long bytes = Math.max(0, backend.sizeBytes() - all.bytes());
         var progress = environment.startProgress("reading the store", Unit.BYTES, bytes);
-        Consumer<KeyChange> received = change -> {
-            add(change, storedBytes(change.key(), change.recordBytes()));
-            advance(progress, storedBytes(change.key(), change.recordBytes()));
-        };
-        if (segments.isEmpty() && ReceivedChanges.drain(environment.disk(), backend, received)) return;
+
         var from = segments.isEmpty() ? new byte[0] : RevisionKeys.start(lastMain + 1);
         try (var records = backend.scan(Bucket.KEY, from, null)) {
             while (records.next()) {

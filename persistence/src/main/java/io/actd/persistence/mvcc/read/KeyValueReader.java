@@ -5,7 +5,7 @@ import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.Varints;
-import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.revision.KeyValueDecoder;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.protocol.mvcc.KeyValue;
@@ -14,14 +14,25 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.ObjIntConsumer;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches records by revision: from the cache, then from the write buffer, then from the backend. Thread-safe. */
-public record KeyValueReader(BufferedBackend backend, RecordCache cache, Clock clock) {
-    /** A record that is not cached, with its position in the selection. */
-    private record Miss(long main, int sub, int bytes, int position) {}
+public record KeyValueReader(BufferedBackend backend, RecordCache cache, Environment environment) {
+    /** A record that is not cached, and the buffer of its length to which it is read. */
+    private record Miss(long main, int sub, ByteBuffer target) {
+        byte[] key() {
+            return RevisionKeys.put(main, sub);
+        }
+
+        /** Returns false unless this is a record of the expected length. */
+        boolean fill(byte @Nullable [] record) {
+            if (record == null || record.length != target.remaining()) return false;
+            target.put(0, record);
+            return true;
+        }
+    }
 
     private static final Comparator<Miss> STORAGE_ORDER =
             Comparator.comparingLong(Miss::main).thenComparingInt(Miss::sub);
@@ -38,91 +49,104 @@ public record KeyValueReader(BufferedBackend backend, RecordCache cache, Clock c
     @Nullable
     List<KeyValue> getAll(RangeSelection selection, boolean cachedOnly) {
         if (cachedOnly && selection.bytes() > MAX_CACHED_READ_BYTES) throw new CacheMissException();
-        var keyValues = new KeyValue[selection.size()];
+        var records = new byte[selection.size()][];
         var misses = new ArrayList<Miss>(0);
-        for (int i = 0; i < keyValues.length; i++) {
-            var record = new byte[selection.recordBytes(i)];
-            if (copyIfCached(selection, i, ByteBuffer.wrap(record), 0, misses))
-                keyValues[i] = KeyValueDecoder.parse(record);
+        for (int i = 0; i < records.length; i++) {
+            records[i] = new byte[selection.recordBytes(i)];
+            copyIfCached(selection, i, ByteBuffer.wrap(records[i]), misses);
         }
         if (cachedOnly && !misses.isEmpty()) throw new CacheMissException();
-        boolean complete = misses.isEmpty()
-                || fetch(selection, misses, (record, position) -> keyValues[position] = KeyValueDecoder.parse(record));
-        return complete ? Arrays.asList(keyValues) : null;
+        if (!fetch(selection, misses)) return null;
+        var keyValues = new ArrayList<KeyValue>(records.length);
+        for (var record : records) keyValues.add(KeyValueDecoder.parse(record));
+        return keyValues;
     }
 
     /** Like {@link #getAll}, but writes the key-values as the protobuf field with this number, without decoding them. */
     @Nullable
     ByteBuffer writeAll(RangeSelection selection, int field, ByteBuffer encoded) {
-        var offsets = new int[selection.size()];
+
         var misses = new ArrayList<Miss>(0);
-        for (int i = 0; i < offsets.length; i++) {
+        for (int i = 0; i < selection.size(); i++) {
             Varints.putVarint(encoded, (long) field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED);
             Varints.putVarint(encoded, selection.recordBytes(i));
-            offsets[i] = encoded.position();
-            copyIfCached(selection, i, encoded, offsets[i], misses);
-            encoded.position(offsets[i] + selection.recordBytes(i));
+            copyIfCached(selection, i, encoded, misses);
+            encoded.position(encoded.position() + selection.recordBytes(i));
         }
-        return fetch(selection, misses, (record, position) -> encoded.put(offsets[position], record)) ? encoded : null;
+        return fetch(selection, misses) ? encoded : null;
     }
 
-    private boolean copyIfCached(RangeSelection selection, int at, ByteBuffer target, int offset, List<Miss> misses) {
-        boolean cached = cache.copyTo(selection.main(at), selection.sub(at), target, offset, selection.recordBytes(at));
-        if (!cached) misses.add(new Miss(selection.main(at), selection.sub(at), selection.recordBytes(at), at));
-        return cached;
+    private void copyIfCached(RangeSelection selection, int at, ByteBuffer target, List<Miss> misses) {
+        int bytes = selection.recordBytes(at);
+        if (!cache.copyTo(selection.main(at), selection.sub(at), target, target.position(), bytes))
+            misses.add(new Miss(selection.main(at), selection.sub(at), target.slice(target.position(), bytes)));
     }
 
-    /** Passes each record with its position to {@code target}, and caches it if the selection says so. Returns false if one does not exist. */
-    private boolean fetch(RangeSelection selection, List<Miss> misses, ObjIntConsumer<byte[]> target) {
-        ObjIntConsumer<byte[]> sink = (record, position) -> {
-            if (selection.fillsCache) cache.put(selection.main(position), selection.sub(position), record);
-            target.accept(record, position);
-        };
-        if (misses.size() <= MAX_POINT_LOOKUPS) return fetchEach(misses, false, sink);
-        misses.sort(STORAGE_ORDER);
+    /** Reads the records, and caches them if the selection says so. Returns false if one does not exist. */
+    private boolean fetch(RangeSelection selection, List<Miss> misses) {
+        if (misses.isEmpty()) return true;
         // The backend finds a large record through its pointer in memory. A small one is in the database.
-        var large = misses.stream()
-                .collect(Collectors.partitioningBy(miss -> miss.bytes >= BlobBackend.Sizes.DEFAULT.minValueBytes()));
-        var small = large.getOrDefault(false, List.of());
-        return fetchEach(large.getOrDefault(true, List.of()), selection.readsAround, sink)
-                && (small.isEmpty() || fetchByScan(small, sink));
-    }
-
-    /** Key order is random order in the files, so without {@code readsAround} a list may wait for the disk once for each record. */
-    private boolean fetchEach(List<Miss> misses, boolean readsAround, ObjIntConsumer<byte[]> sink) {
-        for (var miss : misses) {
-            var key = RevisionKeys.put(miss.main, miss.sub);
-            long startNanos = readsAround ? clock.nanoTime() : 0;
-            var record = backend.get(Bucket.KEY, key);
-            if (record == null) return false;
-            if (readsAround && clock.nanoTime() - startNanos > DISK_READ_NANOS + record.length)
-                backend.stored().readAround(key);
-            sink.accept(record, miss.position);
-        }
+        var large = new ArrayList<Miss>();
+        var small = new ArrayList<Miss>();
+        for (var miss : misses)
+            (miss.target.remaining() >= BlobBackend.Sizes.DEFAULT.minValueBytes() ? large : small).add(miss);
+        if (!fetchLarge(large, selection.readsAround) || !fetchSmall(small)) return false;
+        if (selection.fillsCache) misses.forEach(miss -> cache.put(miss.main, miss.sub, miss.target));
         return true;
     }
 
+    /** Key order is random order in the files. Once several reads have waited for the disk, the remaining ones wait at the same time. */
+    private boolean fetchLarge(List<Miss> misses, boolean readsAround) {
+        var missing = new AtomicBoolean();
+        var next = new AtomicInteger();
+        for (int slow = 0; next.get() < misses.size() && slow < 2 + next.get() / 4; ) {
+            if (fetchTimed(misses.get(next.getAndIncrement()), readsAround, missing)) slow++;
+        }
+        if (next.get() < misses.size())
+            environment.disk().readInParallel(() -> {
+                for (int at = next.getAndIncrement(); at < misses.size(); at = next.getAndIncrement())
+                    fetchTimed(misses.get(at), readsAround, missing);
+            });
+        return !missing.get();
+    }
+
+    /** Reads a record, and returns whether that was slow. */
+    private boolean fetchTimed(Miss miss, boolean readsAround, AtomicBoolean missing) {
+        var key = miss.key();
+        long startNanos = environment.clock().nanoTime();
+        if (!backend.stored().tryRead(key, miss.target) && !miss.fill(backend.get(Bucket.KEY, key))) missing.set(true);
+        boolean slow = environment.clock().nanoTime() - startNanos > DISK_READ_NANOS + miss.target.remaining();
+        if (slow && readsAround) backend.stored().readAround(key);
+        return slow;
+    }
+
     // Makes one pass over the records in storage order, and steps over small gaps instead of seeking.
-    private boolean fetchByScan(List<Miss> misses, ObjIntConsumer<byte[]> sink) {
+    private boolean fetchSmall(List<Miss> misses) {
+        if (misses.size() <= MAX_POINT_LOOKUPS)
+            return misses.stream().allMatch(miss -> miss.fill(backend.get(Bucket.KEY, miss.key())));
+        misses.sort(STORAGE_ORDER);
         var first = misses.getFirst();
         var last = misses.getLast();
-        try (var records =
-                backend.scan(Bucket.KEY, RevisionKeys.put(first.main, first.sub), RevisionKeys.start(last.main + 1))) {
+        try (var records = backend.scan(Bucket.KEY, first.key(), RevisionKeys.start(last.main + 1))) {
             boolean onRecord = records.next();
             for (var miss : misses) {
-                var key = RevisionKeys.put(miss.main, miss.sub);
+                var key = miss.key();
                 int steps = 0;
                 while (onRecord && Arrays.compareUnsigned(records.key(), key) < 0) {
-                    if (++steps > STEPS_BEFORE_SEEK
-                            || miss.main - RevisionKeys.main(records.key()) > STEPS_BEFORE_SEEK) {
+                    if (++steps > STEPS_BEFORE_SEEK || minDistance(records.key(), miss) > STEPS_BEFORE_SEEK) {
                         records.seek(key);
                     }
                     onRecord = records.next();
                 }
-                if (!onRecord || !Arrays.equals(records.key(), key)) return false;
-                sink.accept(records.value(), miss.position);
+                if (!onRecord || !Arrays.equals(records.key(), key) || !miss.fill(records.value())) return false;
             }
         }
         return true;
+    }
+
+    /** Returns how many records were written at least from this one to the wanted one. */
+    private static long minDistance(byte[] key, Miss wanted) {
+        long revisions = wanted.main - RevisionKeys.main(key);
+        return revisions + wanted.sub - (revisions == 0 ? RevisionKeys.sub(key) : 0);
     }
 }

@@ -50,16 +50,21 @@ public final class RecordCache {
     }
 
     /** Adds a record, unless it would displace too many others. */
-    public synchronized void put(long main, int sub, byte[] record) {
-        if (record.length >= capacity / MIN_RECORDS) return;
+    public void put(long main, int sub, byte[] record) {
+        put(main, sub, ByteBuffer.wrap(record));
+    }
+
+    /** The record is the buffer's whole capacity. */
+    synchronized void put(long main, int sub, ByteBuffer record) {
+        if (record.capacity() >= capacity / MIN_RECORDS) return;
         long position = end;
-        end = position + HEADER_BYTES + Math.ceilDiv(record.length, HEADER_BYTES) * (long) HEADER_BYTES;
+        end = position + HEADER_BYTES + Math.ceilDiv(record.capacity(), HEADER_BYTES) * (long) HEADER_BYTES;
         VarHandle.storeStoreFence();
         int at = offset(position);
-        allocate(position).putLong(at, main).putInt(at + 8, sub).putInt(at + 12, record.length);
-        for (int done = 0; done < record.length; ) {
+        allocate(position).putLong(at, main).putInt(at + 8, sub).putInt(at + 12, record.capacity());
+        for (int done = 0; done < record.capacity(); ) {
             long to = position + HEADER_BYTES + done;
-            int length = Math.min(record.length - done, SEGMENT_BYTES - offset(to));
+            int length = Math.min(record.capacity() - done, SEGMENT_BYTES - offset(to));
             allocate(to).put(offset(to), record, done, length);
             done += length;
         }

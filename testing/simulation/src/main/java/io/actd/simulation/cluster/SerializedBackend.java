@@ -7,6 +7,7 @@ import io.actd.persistence.backend.StoreDamage;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.protocol.lock.Lock;
 import io.actd.simulation.scheduler.VirtualProcess;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,17 @@ final class SerializedBackend implements Backend {
     @Override
     public byte @Nullable [] get(Bucket bucket, byte[] key) {
         return store.get(bucket, key);
+    }
+
+    @Override
+    public boolean tryRead(byte[] key, ByteBuffer target) {
+        return store.tryRead(key, target);
+    }
+
+    /** Only the receiver of a snapshot calls this, and nobody else has its store. */
+    @Override
+    public void prepare(WriteBatch batch, byte[] key, ByteBuffer value) {
+        store.prepare(batch, key, value);
     }
 
     @Override
