@@ -57,8 +57,6 @@ membership:
 flags:
   # Without compaction, a steady writer fills the quota.
   auto-compaction-retention: 1h
-  # After a restart, a member warms up for this long before it is ready, unless its cluster needs it.
-  warm-up-duration: 30s
 
 zones:
   enabled: true

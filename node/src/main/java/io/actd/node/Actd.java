@@ -62,7 +62,7 @@ public final class Actd implements AutoCloseable {
      * Starts a member and blocks until it serves clients.
      *
      * @param flags the flags of {@code bin/actd --help-all}, without leading dashes; omitted flags have their defaults.
-     *     Port 0 in a client URL picks a free port. Logging flags and {@code warm-up-duration} have no effect
+     *     Port 0 in a client URL picks a free port. Logging flags have no effect
      * @throws IllegalArgumentException if a flag is unknown or its value is invalid
      * @throws StartupException if the member cannot be started, for example because the modules of Pekko have different
      *     versions; nothing is left running

@@ -16,7 +16,6 @@ import io.actd.node.flag.UsageException;
 import io.actd.node.log.LogLevels;
 import io.actd.node.log.LogSettings;
 import io.actd.node.log.Logging;
-import io.actd.node.log.ScratchThreads;
 import io.actd.node.server.Node;
 import io.actd.node.server.NodeExit;
 import io.actd.node.server.StartupException;
@@ -63,10 +62,8 @@ public final class Main {
         // configured.
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
         // An invariant violation exits the process from any thread, so no stream or future can swallow it.
-        Invariant.setViolationHandler(violation -> {
-            if (!ScratchThreads.includeCurrent())
-                new MemberProcess().onExit(NodeExit.FAILED, String.valueOf(violation.getMessage()));
-        });
+        Invariant.setViolationHandler(
+                violation -> new MemberProcess().onExit(NodeExit.FAILED, String.valueOf(violation.getMessage())));
         var out = System.out; // --help waits for its reader
         Logging.redirectStandardStreams();
         Signals.handle(() -> {}); // until the member is ready, a signal exits the process at once

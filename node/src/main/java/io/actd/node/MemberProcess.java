@@ -2,13 +2,10 @@ package io.actd.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.actd.node.aot.WarmUp;
-import io.actd.node.config.NodeConfig;
 import io.actd.node.log.LogLevels;
 import io.actd.node.log.Logging;
 import io.actd.node.server.HostProcess;
 import io.actd.node.server.NodeExit;
-import io.actd.persistence.environment.MemoryBudgets;
 import java.io.IOException;
 import java.net.URL;
 import java.util.Collections;
@@ -52,11 +49,6 @@ final class MemberProcess implements HostProcess {
     @Override
     public void beforeServing(Runnable stop) {
         Signals.handle(stop);
-    }
-
-    @Override
-    public void warmUp(NodeConfig config, MemoryBudgets memory) throws IOException, InterruptedException {
-        WarmUp.run(config, memory, this);
     }
 
     /** Logs the reason and halts the JVM without closing files, as in a crash. */

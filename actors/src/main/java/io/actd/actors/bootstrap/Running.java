@@ -54,9 +54,6 @@ final class Running implements StartState {
     /** Whether the member has been ready once. It then stays so, because a check that can fail on all members at once would be an outage. */
     private boolean ready;
 
-    /** Whether nothing but the warm-up has kept the member from serving. */
-    private boolean settled;
-
     private boolean serving;
     private @Nullable Long caughtUpNanos;
     private boolean searching = true;
@@ -226,13 +223,11 @@ final class Running implements StartState {
         var update = rules.urlChange(member);
         if (update != null) context.emit(new ChangeMembers(update));
         ready |= isReachable(member) && !member.awaitsVote();
+        if (serving) return this;
         // A duplicate bootstrap is best detected before the first client writes. Waiting briefly for a peer to dial
         // back lets /readyz pass as soon as the client ports are open.
-        settled |= (!context.addresses.isAwaitingLearned() || context.hasPassed(caughtUpNanos, MAX_SERVE_DELAY))
+        serving = (!context.addresses.isAwaitingLearned() || context.hasPassed(caughtUpNanos, MAX_SERVE_DELAY))
                 && (isReachable(member) || context.hasPassed(caughtUpNanos, context.flags.electionTimeout()));
-        if (serving || !settled) return this;
-        context.warmUp.advance(member, memberId);
-        serving = context.warmUp.isOver();
         if (serving) context.emit(new Serve());
         return this;
     }
@@ -333,7 +328,6 @@ final class Running implements StartState {
     @Override
     public String notReadyReason() {
         var member = member();
-        if (settled && !serving) return "the member is warming up";
         if (ready) return "";
         if (member == null) return "the member is loading its store";
         if (!member.caughtUp()) return "the member has not caught up with its cluster yet";

@@ -37,7 +37,6 @@ public final class StartContext {
     public final long startNanos;
 
     final AddressTable addresses = new AddressTable();
-    final WarmUpRules warmUp = new WarmUpRules(this);
 
     /** The advertised peer URLs at which another process has reached this one. */
     final Set<String> reachedAt = new TreeSet<>();

@@ -8,7 +8,6 @@ import io.actd.actors.bootstrap.StartProtocol.Observation;
 import io.actd.actors.bootstrap.StartProtocol.Query;
 import io.actd.actors.bootstrap.StartProtocol.StartMember;
 import io.actd.actors.bootstrap.StartProtocol.Stop;
-import io.actd.actors.cluster.StatusExchange;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.environment.Environment;
@@ -20,7 +19,6 @@ import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
@@ -60,8 +58,7 @@ public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Comm
     private record Discovered(List<String> addresses) implements Command {}
 
     private enum Timer implements Command {
-        TICK,
-        POLL_PEERS
+        TICK
     }
 
     /** Reports to the member. */
@@ -93,9 +90,6 @@ public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Comm
 
         /** Moves the files of the former member out of the way. */
         void setFilesAside();
-
-        /** Warms up the process until the member serves or stops. The stage completes with the reason if that fails. */
-        CompletionStage<String> warmUp();
     }
 
     private static final Logger log = LoggerFactory.getLogger(StartDriver.class);
@@ -191,7 +185,6 @@ public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Comm
             case Step(var event) -> step(event);
             case Request(var request, var replyTo) -> replyTo.tell(respond(request));
             case Timer.TICK -> onTimer();
-            case Timer.POLL_PEERS -> pollPeers();
         }
         return this;
     }
@@ -248,13 +241,6 @@ public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Comm
             case StartProtocol.ChangeMembers(var change) -> member().changeMembers(change, outcome -> {});
             case StartProtocol.ReportOtherCluster(var address) ->
                 member().listener().onEvent(new MemberEvent.OtherIncarnationSeen(List.of(address)));
-            case StartProtocol.PollPeers(var delay) -> getContext().scheduleOnce(delay, self, Timer.POLL_PEERS);
-            case StartProtocol.StartWarmUp start -> {
-                log.atInfo().addKeyValue("duration", flags.warmUp()).log("warming up before serving clients");
-                host.warmUp().thenAccept(reason -> self.tell(new Step(new StartProtocol.WarmUpFailed(reason))));
-            }
-            case StartProtocol.EndWarmUp(var reason) ->
-                log.atInfo().addKeyValue("reason", reason).log("ended or skipped the warm-up");
             case StartProtocol.Serve serve -> owner.tell(new Serve());
             case StartProtocol.Warn(var message, var fields) -> {
                 var line = log.atWarn();
@@ -271,23 +257,6 @@ public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Comm
 
     private MemberApi member() {
         return Objects.requireNonNull(member);
-    }
-
-    private void pollPeers() {
-        long ownId = member().memberId();
-        member().statuses().thenAccept(statuses -> {
-            var serving = new HashSet<Long>();
-            var silent = new HashSet<Long>();
-            for (var status : statuses) {
-                long id = status.getMember().getID();
-                if (id == ownId) continue;
-                if (!StatusExchange.hasResponded(status)) silent.add(id);
-                else if (!status.getStarting()
-                        && !status.getStopping()
-                        && status.getProblem().isEmpty()) serving.add(id);
-            }
-            self.tell(new Step(new StartProtocol.PeersPolled(serving, silent)));
-        });
     }
 
     private void ask(Query query) {

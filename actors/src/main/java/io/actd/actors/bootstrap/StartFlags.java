@@ -8,7 +8,6 @@ import java.util.List;
  *
  * @param token the value of {@code --initial-cluster-token}
  * @param peerUrls the URLs that this process advertises to its peers
- * @param warmUp for how long a restarted member may warm up before it serves clients; zero for not at all
  * @param replaceLostDisks whether this process may replace a member whose disk was lost
  * @param forceNewCluster whether the operator has chosen this member's data over that of any other cluster
  */
@@ -17,7 +16,6 @@ public record StartFlags(
         String token,
         List<String> peerUrls,
         Duration electionTimeout,
-        Duration warmUp,
         boolean replaceLostDisks,
         boolean forceNewCluster,
         MembershipMode mode) {}

@@ -13,7 +13,6 @@ import io.actd.protocol.join.ClusterInfoResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,17 +63,6 @@ public final class StartProtocol {
     /** There is no response. If the address has accepted the connection, a process runs there, and it may be a member. */
     public record Failed(Query query, boolean connected, String error) implements Event {}
 
-    /**
-     * The result of {@link PollPeers}, as IDs of other members.
-     *
-     * @param serving those that serve clients, and have not begun to shut down
-     * @param silent those that have not responded
-     */
-    public record PeersPolled(Set<Long> serving, Set<Long> silent) implements Event {}
-
-    /** The warm-up cannot begin or continue. The reason is for the operator. */
-    public record WarmUpFailed(String reason) implements Event {}
-
     /** Something to do. Execute the effects in order. */
     public sealed interface Effect {}
 
@@ -97,15 +85,6 @@ public final class StartProtocol {
 
     /** Let the operator know that a second cluster responds at this address. */
     public record ReportOtherCluster(String address) implements Effect {}
-
-    /** After the delay, ask the other members for their status, and report {@link PeersPolled}. */
-    public record PollPeers(Duration delay) implements Effect {}
-
-    /** Start to warm up. */
-    public record StartWarmUp() implements Effect {}
-
-    /** The warm-up is skipped or over, and {@link Serve} follows. The reason is for the operator. */
-    public record EndWarmUp(String reason) implements Effect {}
 
     /** Start to serve clients. */
     public record Serve() implements Effect {}
@@ -169,7 +148,6 @@ public final class StartProtocol {
     public static StartProtocol restart(
             StartFlags flags, long processId, Observation now, WalMetadata wal, Incarnation incarnation) {
         var context = new StartContext(flags, processId, now);
-        context.warmUp.onRestart();
         var response = ClusterInfoResponse.newBuilder()
                 .setClusterId(wal.clusterId())
                 .setIncarnation(ClusterDescription.encode(incarnation));
@@ -191,8 +169,6 @@ public final class StartProtocol {
             }
             case Contacted(var peerUrls) -> dialBack(peerUrls);
             case Requested(var request) -> onRequested(request);
-            case PeersPolled polled -> context.warmUp.onPolled(polled);
-            case WarmUpFailed(var reason) -> context.warmUp.onFailure(reason);
             case Connected(var query) -> state.onConnected(query);
             case Responded(var query, var response) -> {
                 context.onResponse(query.address(), response);

@@ -19,7 +19,6 @@ import io.actd.persistence.identity.MemberIds;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoResponse;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +48,7 @@ class ManualJoinTest {
         // The name "alias" resolves to the address of a.
         var mode = new ManualMode(INITIAL, existing, maxLearners, (one, other) -> Set.of(urls("a"), urls("alias"))
                 .equals(new HashSet<>(List.of(one, other))));
-        return new StartFlags(name, token, urls(name), ELECTION_TIMEOUT, Duration.ZERO, true, false, mode);
+        return new StartFlags(name, token, urls(name), ELECTION_TIMEOUT, true, false, mode);
     }
 
     private Process start(String name) {

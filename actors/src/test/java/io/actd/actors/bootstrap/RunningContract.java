@@ -20,7 +20,6 @@ import io.actd.actors.peer.PeerAddress;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.api.Member;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,7 +40,7 @@ public abstract class RunningContract {
     /** Starts member {@code id} without a leader. */
     protected Process start(long id, String listen, String advertised, String... discovered) {
         var mode = mode("m" + id, url(advertised));
-        var flags = new StartFlags("m" + id, "", urls(advertised), ELECTION_TIMEOUT, Duration.ZERO, true, false, mode);
+        var flags = new StartFlags("m" + id, "", urls(advertised), ELECTION_TIMEOUT, true, false, mode);
         var started = fixture.start(
                 listen,
                 urls(discovered),

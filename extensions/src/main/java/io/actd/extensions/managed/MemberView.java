@@ -22,7 +22,7 @@ record MemberView(long id, String name, String zone, Set<Flag> flags, Duration s
         CAUGHT_UP,
         /** It has applied the latest membership change. */
         KNOWS_MEMBERSHIP,
-        /** It does not serve clients yet, for example because it is warming up. */
+        /** It does not serve clients yet. */
         STARTING,
         STOPPING,
         /** It keeps running until votes have moved. Any other stopping member may exit at any moment. */

@@ -25,7 +25,6 @@ import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.protocol.join.JoinRejection;
 import io.actd.protocol.join.ProcessFlags;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,7 +54,6 @@ class ManagedJoinTest {
                 process.getToken(),
                 process.getPeerUrlsList(),
                 ELECTION_TIMEOUT,
-                Duration.ZERO,
                 true,
                 false,
                 new ManagedMode(process, List.of(), ""));

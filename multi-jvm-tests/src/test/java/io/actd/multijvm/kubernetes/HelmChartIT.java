@@ -89,7 +89,7 @@ class HelmChartIT {
             flags.logLevel=debug                                 | flags.logLevel is not a flag of actd
             flags.metrics=extensiv                               | must be one of basic, extensive
             flags.quota-backend-bytes=8Gi                        | must be a value of type int
-            flags.warm-up-duration=30                            | must be a value of type duration
+            flags.corrupt-check-time=30                          | must be a value of type duration
             flags.pre-vote=yes                                   | must be a value of type bool
             serviceAccount.create=false,zones.source=node        | set serviceAccount.name
             monitoring.prometheusRule.enabled=true,monitoring.podMonitor.enabled=true,monitoring.prometheusRule.disabledAlerts={ActdSlow} | no alert ActdSlow

@@ -1,4 +1,4 @@
-/** The training workload. It produces the AOT cache at build time, and warms up a member after a restart. */
+/** The training run, which produces the AOT cache. */
 @NullMarked
 package io.actd.node.aot;
 

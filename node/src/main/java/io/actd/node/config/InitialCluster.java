@@ -11,7 +11,6 @@ import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -107,7 +106,7 @@ public record InitialCluster(Map<String, List<Url>> urlsByName) {
     }
 
     /** Returns the input of the start protocol, without checking the flags. All initial members compute the same IDs (spec OP-38). */
-    public static StartFlags startFlags(NodeConfig config, boolean isWarm) {
+    public static StartFlags startFlags(NodeConfig config) {
         var bootstrap = config.bootstrap();
         MembershipMode mode = bootstrap.autoJoin().isPresent()
                 ? bootstrap.autoJoin().get()
@@ -121,7 +120,6 @@ public record InitialCluster(Map<String, List<Url>> urlsByName) {
                 bootstrap.token(),
                 Url.texts(config.urls().advertisedPeers()),
                 config.member().electionTimeout(),
-                isWarm ? Duration.ZERO : config.flags().duration("warm-up-duration"),
                 bootstrap.replaceLostDisks(),
                 bootstrap.forceNew(),
                 mode);

@@ -156,10 +156,6 @@ public record NodeConfig(
         return member.dataDir();
     }
 
-    public Path warmUpDir() {
-        return dataDir().resolve("warm-up");
-    }
-
     /** Returns the WAL directory, by default {@code member/wal} in the data directory. */
     public Path walDir() {
         return member.walDir();

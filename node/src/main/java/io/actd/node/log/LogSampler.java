@@ -26,7 +26,6 @@ final class LogSampler extends Filter<ILoggingEvent> {
 
     @Override
     public FilterReply decide(ILoggingEvent event) {
-        if (ScratchThreads.includeCurrent()) return FilterReply.DENY;
         if (LogLevels.isFatal(event)) return FilterReply.NEUTRAL;
         if (fatalOnly) return FilterReply.DENY;
         var slot = Math.floorMod(

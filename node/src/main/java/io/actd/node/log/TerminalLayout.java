@@ -57,7 +57,7 @@ final class TerminalLayout extends LayoutBase<ILoggingEvent> {
                 "  Client URL      " + event.getArgumentArray()[0];
             case "serving the web console" -> "  Console         " + fields.get("url");
             case "received signal; shutting down" -> "The member is shutting down.";
-            case "managed membership changed", "warming up before serving clients" -> line(event, fields);
+            case "managed membership changed" -> line(event, fields);
             default -> LogLevels.hasMarker(event, LogLevels.PROGRESS) ? line(event, fields) : "";
         };
     }

@@ -46,7 +46,6 @@ record ActorSystemFactory(
 
     /** Returns the member's Pekko Cluster, which has not started. */
     PekkoCluster cluster() {
-        if (host.scratchMemory().isPresent()) return PekkoCluster.NONE;
         var urls = arteryUrls();
         boolean onlyTls = config.urls().peers().stream().allMatch(Url::secure);
         return new PekkoCluster(

@@ -35,13 +35,8 @@ final class DataDir {
     /** The suffix under which the files of a replaced disk are kept. */
     private static final String REPLACED = ".replaced";
 
-    private static final List<String> KNOWN = List.of(
-            "member",
-            "member" + REPLACED,
-            "member" + EtcdDataDirConverter.ORIGINAL,
-            "fixtures",
-            "warm-up",
-            "lost+found");
+    private static final List<String> KNOWN =
+            List.of("member", "member" + REPLACED, "member" + EtcdDataDirConverter.ORIGINAL, "fixtures", "lost+found");
 
     /** The real paths of the data directories that members of this process use. */
     private static final Set<Path> CLAIMED = ConcurrentHashMap.newKeySet();
@@ -79,16 +74,6 @@ final class DataDir {
         }
         if (!Files.isWritable(dataDir)) {
             throw new StartupException("cannot access data directory \"" + dataDir + "\": permission denied");
-        }
-    }
-
-    /** Deletes the scratch files of a warm-up, which may have ended in a crash. A failure is only logged. */
-    static void deleteWarmUp(NodeConfig config) {
-        try {
-            if (Files.exists(config.warmUpDir()))
-                MoreFiles.deleteRecursively(config.warmUpDir(), RecursiveDeleteOption.ALLOW_INSECURE);
-        } catch (IOException e) {
-            log.atWarn().addKeyValue("error", e).log("failed to delete the files of the warm-up");
         }
     }
 

@@ -3,10 +3,7 @@ package io.actd.node.server;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.actd.actors.peer.PeerNetwork;
-import io.actd.node.config.NodeConfig;
 import io.actd.persistence.environment.Clock;
-import io.actd.persistence.environment.MemoryBudgets;
-import java.io.IOException;
 import java.util.Optional;
 
 /** The process that hosts a member: {@code bin/actd}, or an application that embeds it. */
@@ -22,25 +19,6 @@ public interface HostProcess {
      * @param stop shuts the member down gracefully, and blocks until it has stopped
      */
     default void beforeServing(Runnable stop) {}
-
-    /**
-     * Exercises the code of a member until the calling thread is interrupted, so it always ends with an exception. The caller then deletes
-     * {@link NodeConfig#warmUpDir}.
-     *
-     * @param memory the budgets of the member that waits for this
-     * @throws IOException if the warm-up cannot begin or continue
-     */
-    default void warmUp(NodeConfig config, MemoryBudgets memory) throws IOException, InterruptedException {
-        throw new IOException("an embedded member does not warm up");
-    }
-
-    /**
-     * Returns the budgets of a scratch member of the warm-up; empty for any other member. A scratch member does not reduce the budgets of
-     * the other members in its process. It also runs without Pekko Cluster, which would open a TCP port.
-     */
-    default Optional<MemoryBudgets> scratchMemory() {
-        return Optional.empty();
-    }
 
     /** Called at most once, when the member fails or is removed. Must not block. */
     void onExit(NodeExit exit, String reason);

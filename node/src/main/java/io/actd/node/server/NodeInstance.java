@@ -97,10 +97,8 @@ final class NodeInstance {
         this.config = config;
         this.mode = mode;
         this.host = host;
-        var memory = host.scratchMemory().orElseGet(() -> {
-            onClose.accept(MemoryBudgets::leaveProcess);
-            return MemoryBudgets.ofProcess();
-        });
+        var memory = MemoryBudgets.ofProcess();
+        onClose.accept(MemoryBudgets::leaveProcess);
         this.environment = new Environment(clock, new SystemDisk(), random, failpoints, memory, this::onProgress);
         this.metrics = new NodeMetrics(config);
         onClose.accept(metrics::close);
@@ -119,9 +117,7 @@ final class NodeInstance {
         this.network = new TcpNetwork(metrics.peers(), environment, tls, cluster, this::onOtherIncarnation);
         onClose.accept(network::close);
         this.system = systems.create(Guardian.create(), PeerConfig.withoutCluster());
-        this.startHost = new StartHost(
-                config, network, host, memory, system.dispatchers().lookup(DispatcherSelector.blocking()));
-        onClose.accept(startHost::close);
+        this.startHost = new StartHost(config, network, system.dispatchers().lookup(DispatcherSelector.blocking()));
         onClose.accept(this::shutDown);
         this.listeners = new Listeners(system, config, metrics, security, extensions.forApi(), () -> status);
     }
@@ -174,7 +170,6 @@ final class NodeInstance {
         extensions.opened(member);
         opened = new Opened(member, listeners.prepareClients(processor));
         beforeServing.run();
-        startHost.stoppable.complete(null);
     }
 
     /**
@@ -196,7 +191,6 @@ final class NodeInstance {
 
     /** Opens the client ports, and returns their URLs. */
     List<String> serve() throws StartupException, IOException {
-        startHost.endWarmUp();
         MarkerFile.RESTORED.delete(environment, config.dataDir());
         if (config.bootstrap().forceNew()) MarkerFile.SUPERSEDED.delete(environment, config.dataDir());
         extensions.serving(member());
@@ -262,7 +256,6 @@ final class NodeInstance {
     private CompletionStage<?> prepareStop() {
         // After a fatal error in one of Pekko's own actors the system may never terminate, but its shutdown times out.
         runShutdownPhases().whenComplete((done, timeout) -> exited.complete(new Member.Exited(null)));
-        startHost.endWarmUp();
         if (opened != null) opened.clients().announceShutdown();
         return CompletableFuture.anyOf(
                 exited, Ask.<Object, Done>ask(system, Member.PrepareStop::new, ASK_TIMEOUT, system.scheduler()));

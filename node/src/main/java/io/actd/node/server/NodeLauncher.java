@@ -37,17 +37,14 @@ final class NodeLauncher {
 
     private final Failpoints failpoints;
     private final HostProcess host;
-    private final boolean isWarm;
     private final Consumer<Member.Report> reports;
     private final Deque<Runnable> cleanups = new ArrayDeque<>();
     private @Nullable NodeInstance instance;
     private boolean closed;
 
-    /** @param isWarm whether a member has served in this process, so that it needs no warm-up */
-    NodeLauncher(Failpoints failpoints, HostProcess host, boolean isWarm, Consumer<Member.Report> reports) {
+    NodeLauncher(Failpoints failpoints, HostProcess host, Consumer<Member.Report> reports) {
         this.failpoints = failpoints;
         this.host = host;
-        this.isWarm = isWarm;
         this.reports = reports;
     }
 
@@ -80,7 +77,6 @@ final class NodeLauncher {
         checkPorts(given.urls());
         DataDir.prepare(given.dataDir());
         cleanups.push(DataDir.claim(given.dataDir()));
-        DataDir.deleteWarmUp(given);
         var environment = new Environment(host.clock(), new SystemDisk(), new SplittableRandom(), failpoints);
         new EtcdDataDirConverter(given, environment).prepare();
         Optional<WalMetadata> wal = wanted instanceof StartMode.Rejoin
@@ -94,7 +90,7 @@ final class NodeLauncher {
         if (wal.isEmpty() && config.bootstrap().autoJoin().isEmpty()) InitialCluster.check(config);
         var mode = wal.<StartMode>map(StartMode.Restart::new).orElse(wanted);
         instance = new NodeInstance(config, mode, security, failpoints, host, cleanups::push);
-        instance.start(InitialCluster.startFlags(config, isWarm), reports);
+        instance.start(InitialCluster.startFlags(config), reports);
     }
 
     /** Returns the instance, once its member has sent a report. */

@@ -123,7 +123,7 @@ public final class NodeSupervisor {
             nextMode = new StartMode.First();
             serving = serving.isDone() ? new CompletableFuture<>() : serving;
             var self = context.getSelf();
-            this.launcher = new NodeLauncher(failpoints, host, hasServed, report -> self.tell(new Reported(report)));
+            this.launcher = new NodeLauncher(failpoints, host, report -> self.tell(new Reported(report)));
             this.launch = Futures.submit(() -> launch(self), context.getExecutionContext());
         }
 

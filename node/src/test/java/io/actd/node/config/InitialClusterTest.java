@@ -31,7 +31,7 @@ class InitialClusterTest {
     }
 
     static List<Member> initialMembers(NodeConfig config) {
-        return ((ManualMode) InitialCluster.startFlags(config, false).mode()).initialMembers();
+        return ((ManualMode) InitialCluster.startFlags(config).mode()).initialMembers();
     }
 
     @Test
@@ -86,7 +86,7 @@ class InitialClusterTest {
 
     @Test
     void sameAddressUnderAnotherName_matches() throws Exception {
-        var same = ((ManualMode) InitialCluster.startFlags(config(), false).mode()).sameAddresses();
+        var same = ((ManualMode) InitialCluster.startFlags(config()).mode()).sameAddresses();
         assertTrue(same.test(List.of("http://localhost:2"), List.of("http://127.0.0.1:2")));
         assertFalse(same.test(List.of("http://localhost:2"), List.of("http://127.0.0.1:3")));
     }

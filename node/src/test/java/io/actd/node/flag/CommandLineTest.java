@@ -62,7 +62,8 @@ class CommandLineTest {
         assertEquals("flag provided but not defined: -datadir\nDid you mean --data-dir?", usageError("--datadir=x"));
         assertEquals("flag provided but not defined: -nmae\nDid you mean --name?", usageError("--nmae"));
         assertEquals(
-                "flag provided but not defined: -warmup\nDid you mean --warm-up-duration?", usageError("--warmup"));
+                "flag provided but not defined: -avoidslow\nDid you mean --avoid-slow-members?",
+                usageError("--avoidslow"));
         assertEquals("flag provided but not defined: -port", usageError("--port"));
     }
 

@@ -13,7 +13,6 @@ import io.actd.simulation.scheduler.VirtualProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,8 +43,7 @@ final class SimulatedStart implements StartDriver.Host {
         this.environment = environment;
 
         var urls = List.of(host.addresses().advertised());
-        this.flags = new StartFlags(
-                host.name(), "", urls, config.electionTimeout(), Duration.ZERO, true, forceNewCluster, mode());
+        this.flags = new StartFlags(host.name(), "", urls, config.electionTimeout(), true, forceNewCluster, mode());
     }
 
     private MembershipMode mode() {
@@ -122,10 +120,5 @@ final class SimulatedStart implements StartDriver.Host {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    @Override
-    public CompletionStage<String> warmUp() {
-        return CompletableFuture.completedStage("a simulated process has no JIT compiler");
     }
 }
