@@ -269,6 +269,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
             transport.onConnected(connection.remote);
         }
         connections.add(connection);
+        transport.onConnectionsChanged(id, true);
         fallingBack.remove(connection.type);
         var self = getContext().getSelf();
         connection.onClosed(() -> self.tell(new Closed(connection)));
@@ -296,6 +297,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         if (!connections.remove(connection)) return;
         channel(connection.type).recordLoss(); // the peer may have sent on it
         if (!wasUsed) return;
+        transport.onConnectionsChanged(id, !connections.isEmpty());
         if (connections.isEmpty()) fallingBack.clear();
         else if (connections(ChannelType.STREAM).isEmpty()) fallingBack.add(ChannelType.STREAM);
         route();

@@ -52,7 +52,7 @@ public final class PekkoCluster implements AutoCloseable {
      *
      * @param arteryUrl where other members reach the first system; empty if they cannot
      * @param factory null for {@link #NONE}
-     * @param startsAlone whether it runs even while the member has no peer
+     * @param startsAlone whether it runs even while the member has no peer or no leader
      */
     public PekkoCluster(String arteryUrl, @Nullable Factory factory, boolean startsAlone) {
         this.arteryUrl = arteryUrl;
@@ -71,8 +71,9 @@ public final class PekkoCluster implements AutoCloseable {
         if (!texts.isEmpty()) nextUrl = texts.get((texts.indexOf(nextUrl) + 1) % texts.size());
     }
 
-    boolean isNeeded(int members) {
-        return factory != null && (startsAlone || members > 1);
+    /** Only a leader forms a Pekko cluster. Until there is one, the system would only take CPU time from the start of the member. */
+    boolean isNeeded(int members, boolean hasLeader) {
+        return factory != null && (startsAlone || (members > 1 && hasLeader));
     }
 
     /** Returns the running system; empty before the first one, and between two. */

@@ -102,7 +102,7 @@ final class PekkoNode {
     }
 
     /** Describes the member whose actor system has that address. */
-    Reachability.Peer describe(long memberId, Address address) {
+    Reachability.Peer describe(long memberId, Address address, boolean connected) {
         var node = nodes.values().stream()
                 .filter(other -> other.address().equals(address))
                 .findAny()
@@ -113,7 +113,7 @@ final class PekkoNode {
                 .map(role -> role.substring(PeerConfig.ZONE_ROLE.length()))
                 .findAny()
                 .orElse("");
-        boolean reachable = !unreachable.contains(node.uniqueAddress());
+        boolean reachable = connected && !unreachable.contains(node.uniqueAddress());
         boolean outdated =
                 nodes.values().stream().anyMatch(other -> PeerConfig.isLater(other.appVersion(), node.appVersion()));
         return new Reachability.Peer(memberId, address.toString(), node.status().toString(), reachable, zone, outdated);

@@ -22,7 +22,7 @@ public record Reachability(boolean joined, List<Peer> peers) {
      *
      * @param address the address of its actor system
      * @param state Pekko's member status, or {@code Absent} if the Pekko cluster does not know it or has downed it
-     * @param reachable whether it is in the Pekko cluster and no node reports it as unreachable
+     * @param reachable whether it is in the Pekko cluster, no node reports it as unreachable, and this member is connected to it
      * @param zone empty if it has none, or is absent
      * @param outdated whether another node runs a newer release
      */

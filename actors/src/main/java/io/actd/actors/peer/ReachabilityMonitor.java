@@ -3,6 +3,7 @@ package io.actd.actors.peer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -24,12 +25,14 @@ import org.apache.pekko.cluster.UniqueAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the {@link PekkoCluster} once the member has a peer, keeps it in the Pekko cluster of the Raft leader, and reports its
+ * Starts the {@link PekkoCluster} once the member has a peer and a leader, keeps it in the Pekko cluster of the Raft leader, and reports its
  * {@link Reachability} (ADR 4).
  *
  * <p>Only the leader forms a Pekko cluster, and downs the nodes that stay unreachable. A member discards its actor system if that is
  * downed, or stays outside the leader's cluster. A quarantine makes a node unreachable, and so ends in the same way.
  * An actor system has only one address, so a member that is not reached tries its peer URLs in turn.
+ *
+ * <p>Pekko's heartbeats are rare, to save CPU time. A peer whose connections for Raft are lost is therefore reported as unreachable at once.
  *
  * <p>Senders: {@link TcpTransport}, Pekko Cluster and its timers. On failure: restarted, with a new actor system.
  */
@@ -48,6 +51,9 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
     /** @param arteryUrl replaces the address from its peer URLs; empty if that member takes no part in the Pekko cluster */
     record Announced(long memberId, String arteryUrl) implements Command {}
 
+    /** @param connected whether this member has a connection to that peer for Raft */
+    record ConnectionsChanged(long memberId, boolean connected) implements Command {}
+
     record SystemChanged() implements Command {}
 
     private record GaveUp() implements Command {}
@@ -63,6 +69,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
     /** What the transport has said, and does not repeat after a restart of this actor. */
     private static final class Known {
         final Map<Long, String> announced = new HashMap<>();
+        final Set<Long> disconnected = new HashSet<>();
         Collection<PeerAddress> members = List.of();
         long raftLeader;
     }
@@ -124,6 +131,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
             case Members(Collection<PeerAddress> applied) -> onMembers(applied);
             case LeaderChanged(long memberId) -> onLeaderChanged(memberId);
             case Announced(long memberId, String arteryUrl) -> known.announced.put(memberId, arteryUrl);
+            case ConnectionsChanged changed -> onConnectionsChanged(changed);
             case SystemChanged changed -> onSystemChanged();
             case Observed observed -> onObserved(observed);
             case StayedUnreachable stayed -> onStayedUnreachable(stayed.node());
@@ -142,7 +150,17 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
         for (var member : known.members) if (!ids.contains(member.memberId())) metrics.peerRemoved(member.memberId());
         known.members = applied;
         known.announced.keySet().retainAll(ids);
-        if (child != null || !pekko.isNeeded(applied.size())) return;
+        known.disconnected.retainAll(ids);
+        startIfNeeded();
+    }
+
+    private void onConnectionsChanged(ConnectionsChanged changed) {
+        if (changed.connected()) known.disconnected.remove(changed.memberId());
+        else known.disconnected.add(changed.memberId());
+    }
+
+    private void startIfNeeded() {
+        if (child != null || !pekko.isNeeded(known.members.size(), known.raftLeader != 0)) return;
         child = getContext()
                 .spawn(pekko.behavior(getContext().getSelf()), "pekko-cluster", DispatcherSelector.blocking());
         getContext().watchWith(child, new GaveUp());
@@ -150,6 +168,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
 
     private void onLeaderChanged(long memberId) {
         known.raftLeader = memberId;
+        startIfNeeded();
         failedJoins = 0;
         timers.cancel(new StayedOutside());
     }
@@ -201,7 +220,8 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
         updateAddresses(current);
         var peers = addresses.entrySet().stream()
                 .filter(peer -> !peer.getValue().equals(current.address()))
-                .map(peer -> current.describe(peer.getKey(), peer.getValue()))
+                .map(peer ->
+                        current.describe(peer.getKey(), peer.getValue(), !known.disconnected.contains(peer.getKey())))
                 .toList();
         publish(new Reachability(current.hasJoined(), peers));
 

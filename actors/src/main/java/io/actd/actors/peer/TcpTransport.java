@@ -233,4 +233,9 @@ final class TcpTransport implements PeerTransport {
     void onConnected(Hello process) {
         reachabilityMonitor.tell(new ReachabilityMonitor.Announced(process.getMemberId(), process.getArteryUrl()));
     }
+
+    /** Called when a {@link Peer} has gained a connection, or has lost one that it used. */
+    void onConnectionsChanged(long memberId, boolean connected) {
+        reachabilityMonitor.tell(new ReachabilityMonitor.ConnectionsChanged(memberId, connected));
+    }
 }

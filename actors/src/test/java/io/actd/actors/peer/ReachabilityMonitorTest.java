@@ -59,6 +59,18 @@ class ReachabilityMonitorTest {
         formCluster();
     }
 
+    @Test
+    void onlyRaftsConnectionsAreLost_peerIsUnreachable() throws Exception {
+        formCluster();
+        // Neither can dial the other any more, but Artery keeps the addresses that they have announced.
+        one.awaitChannelsTo(three);
+        one.transport.members(List.of(one.address(), two.address(), new PeerAddress(3, List.of())));
+        three.transport.members(List.of(new PeerAddress(1, List.of()), two.address(), three.address()));
+        one.await(() -> one.reachability().stateOf(3).equals("Unreachable"));
+        assertTrue(cluster(one).state().getUnreachable().isEmpty());
+        formCluster();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void restartWhileAnotherIsDown_rejoins(boolean removed) {
