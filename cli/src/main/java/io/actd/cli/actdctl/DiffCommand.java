@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
             "  actdctl diff config/ --from 2d --to 1d --backup /backup",
             "",
             "POINT is " + PointInTime.FORMS + ".",
-            "Old values are marked with -, new values with +."
+            "Old values are marked with -, new values with +. In a text of several lines, only the changed lines are marked."
         })
 final class DiffCommand extends ClientCommand {
     @Option(names = "--from", paramLabel = "POINT", description = "the revision or time of the old values")
@@ -69,8 +69,27 @@ final class DiffCommand extends ClientCommand {
                 Objects.requireNonNull(old == null ? now : old).getKey(),
                 old == null ? ByteString.EMPTY : old.getValue(),
                 now == null ? ByteString.EMPTY : now.getValue())) return;
+        if (old != null && now != null && printTextDiff(old, now)) return;
         if (old != null) printChange("- ", old);
         if (now != null) printChange("+ ", now);
+    }
+
+    /** Returns false and prints nothing unless both values are texts, of which one has several lines. */
+    private boolean printTextDiff(KeyValue old, KeyValue now) {
+        if (flags().hex || !isText(old.getValue()) || !isText(now.getValue())) return false;
+        // Unlike lines(), this keeps a difference in the line endings.
+        var before = List.of(old.getValue().toStringUtf8().split("\n", -1));
+        var after = List.of(now.getValue().toStringUtf8().split("\n", -1));
+        if (before.size() == 1 && after.size() == 1) return false;
+        int end = before.getLast().isEmpty() && after.getLast().isEmpty() ? 1 : 0;
+        println("=== " + GoText.quote(old.getKey()));
+        kubernetes.printChangedLines(before.subList(0, before.size() - end), after.subList(0, after.size() - end));
+        return true;
+    }
+
+    private static boolean isText(ByteString value) {
+        return value.isValidUtf8()
+                && value.toStringUtf8().chars().allMatch(c -> !Character.isISOControl(c) || Character.isWhitespace(c));
     }
 
     private void printChange(String sign, KeyValue kv) {

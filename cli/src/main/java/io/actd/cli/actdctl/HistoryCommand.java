@@ -49,6 +49,7 @@ final class HistoryCommand extends ClientCommand {
 
     private long printed;
     private boolean existed;
+    private boolean compacted;
 
     @Override
     void run() {
@@ -75,7 +76,11 @@ final class HistoryCommand extends ClientCommand {
         while (printed < limit) {
             var change = revision == 0 ? null : lastChange(key, revision);
             if (change == null) {
-                if (existed) return;
+                if (existed) {
+                    flush();
+                    if (compacted) printError("Any older versions have been compacted. " + BackupOptions.ADVICE);
+                    return;
+                }
                 printError(GoText.quote(key) + (deletesOnly ? " was never deleted" : " never existed")
                         + ", or its history was compacted. " + BackupOptions.ADVICE);
                 return;
@@ -133,8 +138,9 @@ final class HistoryCommand extends ClientCommand {
             var found = call(KVGrpc.getRangeMethod(), request.build());
             if (found.getKvsCount() > 0) return found.getKvs(0);
         } catch (RpcException e) {
-            if (e.text().equals(EtcdError.COMPACTED.text())) return null;
-            throw e;
+            if (!e.text().equals(EtcdError.COMPACTED.text())) throw e;
+            compacted = true;
+            return null;
         }
         if (deletions == null) deletions = deletions(key, 1, revision);
         var deleted = deletions.floor(revision);
@@ -166,6 +172,7 @@ final class HistoryCommand extends ClientCommand {
                     stream.send(progress, false);
                 } else if (response.getCanceled()) {
                     if (response.getCompactRevision() <= from) throw CommandException.error(response.getCancelReason());
+                    compacted = true;
                     return deletions(key, response.getCompactRevision(), to);
                 } else if (response.getEventsCount() > 0) {
                     response.getEventsList()

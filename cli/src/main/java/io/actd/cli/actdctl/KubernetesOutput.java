@@ -7,6 +7,7 @@ import io.actd.extensions.inspection.kubernetes.KubernetesDecoder;
 import io.actd.protocol.extension.DecodeOptions;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -68,13 +69,8 @@ final class KubernetesOutput {
                     before.equals(after)
                             ? "# The value is the same."
                             : "# The values differ only in parts that are not shown, such as managedFields.");
-        } else if (old.isEmpty() || now.isEmpty() || old.size() + now.size() > MAX_COMPARED_LINES) {
-            old.forEach(line -> command.println("-" + line));
-            now.forEach(line -> command.println("+" + line));
         } else {
-            var patch = DiffUtils.diff(old, now);
-            var withFileNames = UnifiedDiffUtils.generateUnifiedDiff("", "", old, patch, CONTEXT_LINES);
-            withFileNames.stream().skip(2).forEach(command::println);
+            printChangedLines(old, now);
         }
         return true;
     }
@@ -82,6 +78,18 @@ final class KubernetesOutput {
     /** Like {@link #printDiff(String, ByteString, ByteString)}, with the key as the heading. */
     boolean printDiff(ByteString key, ByteString before, ByteString after) {
         return printDiff("=== " + GoText.quote(key), before, after);
+    }
+
+    /** Prints a unified diff of two texts, without file names. */
+    void printChangedLines(List<String> old, List<String> now) {
+        if (old.isEmpty() || now.isEmpty() || old.size() + now.size() > MAX_COMPARED_LINES) {
+            old.forEach(line -> command.println("-" + line));
+            now.forEach(line -> command.println("+" + line));
+        } else {
+            var patch = DiffUtils.diff(old, now);
+            var withFileNames = UnifiedDiffUtils.generateUnifiedDiff("", "", old, patch, CONTEXT_LINES);
+            withFileNames.stream().skip(2).forEach(command::println);
+        }
     }
 
     private static String quoted(ByteString value) {

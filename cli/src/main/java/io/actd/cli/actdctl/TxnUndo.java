@@ -3,12 +3,15 @@ package io.actd.cli.actdctl;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
 import io.actd.cli.actdctl.ClientCommand.Range;
+import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
 import io.actd.extensions.timetravel.FirstEvents;
+import io.actd.extensions.timetravel.ProtectedKey;
 import io.actd.extensions.timetravel.UndoChanges;
 import io.actd.node.rpc.RpcException;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrpc;
@@ -27,7 +30,7 @@ import java.util.Objects;
 
 /**
  * An undo that this process plans, and applies with ordinary transactions. It serves the cases that the {@code Undo} request
- * cannot express: a state from a backup, filters, and several prefixes. Each transaction requires that its keys still have the
+ * cannot express: a state from a backup, filters, protected keys, and several prefixes. Each transaction requires that its keys still have the
  * mod revisions of the preview. The plan is kept in temporary files. Not thread-safe.
  */
 final class TxnUndo implements AutoCloseable {
@@ -47,9 +50,11 @@ final class TxnUndo implements AutoCloseable {
     }
 
     /** Compares old keys with those that the cluster has now, and returns what a dry run of {@code Undo} would. Call it once. */
-    UndoResponse plan(History.Keys old, List<Range> ranges, ChangeFilter filter, long maxEvents) {
+    UndoResponse plan(
+            History.Keys old, List<Range> ranges, ChangeFilter filter, long maxEvents, boolean allowProtected) {
         var events = new FirstEvents(maxEvents);
         var changes = new UndoChanges(id -> leaseExists.computeIfAbsent(id, this::hasLease), event -> {
+            if (!allowProtected) requireUnprotected(event);
             events.add(event);
             var current = KeyValue.newBuilder().setModRevision(event.getPrevKv().getModRevision());
             (event.getType() == Event.EventType.DELETE ? deletes : puts)
@@ -65,6 +70,14 @@ final class TxnUndo implements AutoCloseable {
         var preview = changes.counts().addAllEvents(events.list());
         preview.getHeaderBuilder().setRevision(live.revision());
         return preview.build();
+    }
+
+    private static void requireUnprotected(Event change) {
+        try {
+            ProtectedKey.requireUnprotected(change);
+        } catch (RequestException e) {
+            throw CommandException.error(Objects.requireNonNull(e.getMessage()));
+        }
     }
 
     private boolean hasLease(long id) {

@@ -57,6 +57,12 @@ final class UndoCommand extends ClientCommand {
     @Option(names = "--force", description = "accepts the backup of another cluster")
     boolean force;
 
+    @Option(
+            names = "--allow-protected",
+            description =
+                    "also changes Pekko journals, locks, elections and queues, which breaks their guarantees; stop their clients first")
+    boolean allowProtected;
+
     @Mixin
     ChangeFilter filter = new ChangeFilter();
 
@@ -96,7 +102,7 @@ final class UndoCommand extends ClientCommand {
         var ranges = Range.ofPrefixes(args);
         var point = PointInTime.parse("--to", to);
         try (var history = backup.open(this)) {
-            if (history instanceof ClusterHistory cluster && ranges.size() == 1 && !filter.isSet())
+            if (history instanceof ClusterHistory cluster && ranges.size() == 1 && !filter.isSet() && !allowProtected)
                 execute(planOnServer(ranges.getFirst(), cluster.revision(point, false)));
             else undoWithTransactions(history, point, ranges);
         }
@@ -148,7 +154,7 @@ final class UndoCommand extends ClientCommand {
                 : "";
         var old = history.keys(point, ranges);
         try (var undo = new TxnUndo(this, flags().timeoutOr(DEFAULT_TIMEOUT))) {
-            var preview = undo.plan(old, ranges, filter, limit);
+            var preview = undo.plan(old, ranges, filter, limit, allowProtected);
             var changes = undo.changes();
             execute(new Plan(
                     preview,
@@ -172,7 +178,7 @@ final class UndoCommand extends ClientCommand {
             printFormatted(plan.preview, () -> {});
             return;
         }
-        if (!yes) confirm();
+        if (!yes) confirm(changes(plan.preview));
         var result = apply(plan);
         printFormatted(
                 result,
@@ -220,6 +226,13 @@ final class UndoCommand extends ClientCommand {
     }
 
     private void printPreview(UndoResponse preview, long revision) {
+        println(
+                changes(preview) == 0
+                        ? "Nothing to undo since revision " + revision
+                        : "Back to revision " + revision + ": " + preview.getCreated() + " to create, "
+                                + preview.getUpdated() + " to update, " + preview.getDeleted() + " to delete");
+        if (preview.getSkipped() > 0)
+            println("Keys that are skipped because their lease is gone: " + preview.getSkipped());
         for (var event : preview.getEventsList()) {
             if (kubernetes.printDiff(
                     event.getKv().getKey(),
@@ -230,13 +243,6 @@ final class UndoCommand extends ClientCommand {
         }
         long omitted = changes(preview) - preview.getEventsCount();
         if (omitted > 0) println("... and " + omitted + " more");
-        if (preview.getSkipped() > 0)
-            println("Keys that are skipped because their lease is gone: " + preview.getSkipped());
-        println(
-                changes(preview) == 0
-                        ? "Nothing to undo since revision " + revision
-                        : "Back to revision " + revision + ": " + preview.getCreated() + " to create, "
-                                + preview.getUpdated() + " to update, " + preview.getDeleted() + " to delete");
     }
 
     /** Quotes the bytes, so that a stored value cannot forge a line of the preview. */
@@ -247,9 +253,9 @@ final class UndoCommand extends ClientCommand {
                 + (shown.size() < value.size() ? "... (" + value.size() + " bytes)" : ""));
     }
 
-    private void confirm() {
+    private void confirm(long keys) {
         flush();
-        System.err.print("Apply these changes? [y/N] ");
+        System.err.print("Change " + keys + (keys == 1 ? " key" : " keys") + "? [y/N] ");
         var input = new Scanner(System.in, StandardCharsets.UTF_8);
         if (!input.hasNextLine()) {
             printError("");

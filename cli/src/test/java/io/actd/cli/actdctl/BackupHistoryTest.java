@@ -135,7 +135,7 @@ class BackupHistoryTest {
         for (var key : keys) tool.runWith("y".repeat(1_000_000), "put", key);
 
         assertTrue(run("undo large/ --dry-run --to " + revision + saved())
-                .endsWith("0 to create, 12 to update, 0 to delete\n"));
+                .contains("0 to create, 12 to update, 0 to delete\n"));
         run("del large/ --prefix");
     }
 

@@ -296,7 +296,9 @@ class DoctorTest {
 
         restartAll(Map.of());
         follow("store-full", seesWhile(putLargeValue(), "[store-full]"));
+        cluster.succeed("put jobs/later kept");
         follow("mass-delete", sees("[mass-delete]"));
+        assertEquals("1", cluster.succeed("del jobs/later").strip());
         assertTrue(cluster.succeed("get --prefix jobs/ --count-only -w fields").contains("\"Count\" : 1000"));
         seesNo("[mass-delete]");
     }

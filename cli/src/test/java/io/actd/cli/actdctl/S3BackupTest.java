@@ -111,7 +111,7 @@ class S3BackupTest {
                 tool.run("changes", "--from", "2").out(),
                 tool.run("changes", "--from", "2", "--backup", URL).out());
         var preview = tool.run("undo", "k", "--to", "3", "--dry-run", "--backup", URL);
-        assertTrue(preview.out().endsWith("0 to update, 1 to delete\n"), preview::toString);
+        assertTrue(preview.out().contains("0 to update, 1 to delete\n"), preview::toString);
         S3Server.configure(s3.url(), S3Server.USER);
         assertRunFails(tool, "s3://missing/prod", "the bucket does not exist");
         S3Server.configure(s3.url(), "unknown");

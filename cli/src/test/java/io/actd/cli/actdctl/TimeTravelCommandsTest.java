@@ -88,11 +88,11 @@ class TimeTravelCommandsTest {
         var time = damage("u/");
         assertEquals(
                 """
+                Back to revision N: 1 to create, 1 to update, 1 to delete
                 - "u/a" "2"
                 + "u/a" "1"
                 + "u/b" "1"
                 - "u/c" "3"
-                Back to revision N: 1 to create, 1 to update, 1 to delete
                 """,
                 tool.run("undo", "u/", "--to", time, "--dry-run").out().replaceAll("revision [0-9]+", "revision N"));
         assertEquals(1, tool.runWith("n\n", "undo", "u/", "--to", time).exitCode());
@@ -115,6 +115,45 @@ class TimeTravelCommandsTest {
 
         assertEquals(
                 "f/a\n1\nf/b\n1\nf/c\n3\n", tool.run("get", "f/", "--prefix").out());
+    }
+
+    @Test
+    void undoOfAQueueItem_isRefusedUnlessExcludedOrAllowed() {
+        tool.run("put", "q/items/0000000000000001", "job");
+        var undo = "undo q/ --yes --to " + damage("q/");
+        tool.run("del", "q/items/", "--prefix");
+        for (var line : List.of(undo, undo + " --deletes-only")) {
+            var refused = tool.run(line.split(" "));
+            assertEquals(1, refused.exitCode());
+            assertTrue(refused.err().contains("completed twice"), refused.err());
+        }
+        assertTrue(tool.run((undo + " --exclude q/items/").split(" "))
+                .out()
+                .endsWith("1 created, 1 updated, 1 deleted\n"));
+        assertTrue(
+                tool.run((undo + " --allow-protected").split(" ")).out().endsWith("1 created, 0 updated, 0 deleted\n"));
+    }
+
+    @Test
+    void diffOfAText_marksTheChangedLines() {
+        tool.run("put", "text", "a\nb\nc\nd\ne\n");
+        var time = betweenWrites();
+        tool.run("put", "text", "A\nb\nc\nd\ne\n");
+        assertEquals(
+                "=== \"text\"\n@@ -1,4 +1,4 @@\n-a\n+A\n b\n c\n d\n",
+                tool.run("diff", "text", "--from", time).out());
+    }
+
+    @Test
+    void historyAfterACompaction_mentionsTheBackup(@TempDir Path directory) throws Exception {
+        try (var own = TestServer.start(directory)) {
+            var ownTool = new ActdctlRunner(own.clientUrls().getFirst());
+            for (var value : List.of("1", "2", "3")) ownTool.run("put", "k", value);
+            assertEquals("", ownTool.run("history", "k").err());
+            ownTool.run("compaction", "3");
+            assertTrue(ownTool.run("history", "k").err().contains("add --backup"));
+            assertEquals("", ownTool.run("history", "k", "--limit", "1").err());
+        }
     }
 
     @Test

@@ -121,7 +121,12 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                 ? "in revision " + delete.lastRevision()
                 : "in the revisions " + (delete.afterRevision() + 1) + " to " + delete.lastRevision();
         var age = duration(Math.max(0, cluster.unixMillis() - delete.unixMillis()));
-        var to = "--to " + delete.afterRevision();
+        var flags = (delete.journal() ? "--by-revision --from " : "--to ") + delete.afterRevision() + " --deletes-only";
+        var remedy = delete.journal()
+                ? "Some belong to a Pekko journal, whose offsets an undo cannot restore. If this was a mistake, stop the application, and restore a backup of the cluster to revision "
+                        + delete.afterRevision()
+                        + ". Without a backup, see --allow-protected of actdctl undo before the next compaction."
+                : "If this was a mistake, undo it before the next compaction, which may be an automatic one. The command changes no key that exists. It also brings back older keys that were deleted later, so read its preview before you confirm.";
         var argument = prefix == null ? "PREFIX" : quoted(prefix);
         found.add(
                         "mass-delete",
@@ -129,13 +134,12 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                                 + (prefix == null || prefix.isEmpty() ? "" : " under " + prefix))
                 .setEvidence("They were deleted " + revisions + (delete.unixMillis() == 0 ? "" : ", " + age + " ago")
                         + ". The store now has " + count(cluster.status().getKeys(), "key") + ".")
-                .setAdvice(
-                        "If this was a mistake, undo it before the next compaction, which may be an automatic one. The undo also reverts later changes to "
-                                + ("".equals(prefix) ? "all other keys" : "this prefix")
-                                + ", so read its preview before you confirm. If the delete was intended, this warning ends with the next compaction."
-                                + (prefix == null ? " Only a user who may read the prefix sees it here." : ""))
-                .addCommands("actdctl undo "
-                        + (prefix != null && prefix.startsWith("-") ? to + " -- " + argument : argument + " " + to));
+                .setAdvice(remedy + " If the delete was intended, this warning ends with the next compaction."
+                        + (prefix == null ? " Only a user who may read the prefix sees it here." : ""))
+                .addCommands((delete.journal() ? "actdctl changes " : "actdctl undo ")
+                        + (prefix != null && prefix.startsWith("-")
+                                ? flags + " -- " + argument
+                                : argument + " " + flags));
     }
 
     private static String count(long number, String noun) {

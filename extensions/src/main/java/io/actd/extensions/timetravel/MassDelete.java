@@ -8,10 +8,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param prefix common to those keys; null if the reader may not read all of it
  * @param unixMillis the time of the last revision; 0 if it is unknown
+ * @param journal whether a sample of the keys has one of a Pekko journal, which an undo refuses by default
  */
 public record MassDelete(
         long afterRevision,
         long lastRevision,
         long keys,
         @Nullable ByteString prefix,
-        long unixMillis) {}
+        long unixMillis,
+        boolean journal) {}

@@ -5,10 +5,12 @@ import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.revision.WriteListener;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A script may delete a folder in many requests. So a revision continues the previous run of deletes if its keys are in the same
  * folder, and no key was put there meanwhile. A folder is a prefix that ends with a slash. A run can grow from one subfolder to its parent.
+ *
+ * <p>A revision that deletes only keys of one Pekko entity is the routine clean-up of an application, and does not count.
  *
  * <p>Only the writer thread may report changes. Any thread may call {@link #runs}.
  */
@@ -73,6 +77,9 @@ final class MassDeletes implements WriteListener {
     /** The deletes of the revision that is being written. */
     private @Nullable Run uncommitted;
 
+    /** The Pekko entity that has all keys of {@link #uncommitted}; null if there is none. */
+    private @Nullable String soleEntity;
+
     /** The run that the next revision may continue. A put into {@link #openFolder} ends it. */
     private @Nullable Run open;
 
@@ -96,6 +103,10 @@ final class MassDeletes implements WriteListener {
         var kept = key.size() <= MAX_KEY_BYTES
                 ? key
                 : ByteString.copyFrom(key.substring(0, MAX_KEY_BYTES).toByteArray());
+        if (uncommitted == null || soleEntity != null) {
+            var entity = PekkoKeys.entityOf(kept.toString(StandardCharsets.ISO_8859_1));
+            soleEntity = uncommitted == null || Objects.equals(entity, soleEntity) ? entity : null;
+        }
         var single = new Run(revision - 1, revision, 1, kept, List.of(kept), kept);
         uncommitted = uncommitted == null ? single : uncommitted.plus(single);
     }
@@ -105,6 +116,7 @@ final class MassDeletes implements WriteListener {
         var run = uncommitted;
         if (run == null) return;
         uncommitted = null;
+        if (soleEntity != null) return;
         if (open != null && continues(open, run)) run = open.plus(run);
         openFolder = run.folder();
         open = openFolder.isEmpty() ? null : run;

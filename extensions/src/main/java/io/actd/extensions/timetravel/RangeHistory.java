@@ -19,6 +19,7 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -270,15 +271,16 @@ final class RangeHistory {
     }
 
     /**
-     * Passes each key that was written between two revisions and exists at one of them to {@code action}, in ascending
+     * Passes each selected key that was written between two revisions and exists at one of them to {@code action}, in ascending
      * order. The writer may put or delete that key in the action.
      */
-    void differences(long earlier, long later, Consumer<Difference> action) {
+    void differences(long earlier, long later, Predicate<byte[]> selected, Consumer<Difference> action) {
         var pairs = new ArrayList<Pair>();
         long bytes = 0;
         for (var keys = slice.ascending(); keys.next(); ) {
             var pair = pair(keys.history(), earlier, later);
             if (pair.earlier == pair.later) continue;
+            if (!selected.test(keys.key())) continue;
             pairs.add(pair);
             bytes += pair.bytes() + ReadCost.MIN_KEY_BYTES;
             if (bytes < PAGE_BYTES) continue;

@@ -3,8 +3,10 @@ package io.actd.extensions.timetravel;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.WriteTxn;
 import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.read.ReadCompactedException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.mvcc.Event;
@@ -45,6 +47,27 @@ public record Undo(UndoRequest request) implements Command {
         var range = KeyRange.of(request.getKey(), request.getRangeEnd());
         caller.requireWrite(range);
         caller.requireRead(range);
+    }
+
+    /**
+     * Rejects an undo of a {@link ProtectedKey}. Unlike {@link #cost}, this also keeps a request with an ID out of the log. The result
+     * holds until the undo is applied, because any change to its range makes it fail.
+     */
+    @Override
+    public void requireBoundedWork(State state) {
+        var plan = new UndoPlan(request, state, state.store().revision());
+        try {
+            plan.check();
+        } catch (RequestException e) {
+            if (e.error() == EtcdError.FUTURE_REVISION) throw e;
+            return; // It fails later for the same reason, or it is a retry that gets its first result.
+        }
+        try {
+            plan.requireUnprotected();
+        } catch (ReadCompactedException e) {
+            EtcdError.COMPACTED.throwIf(request.getToRevision() < state.store().compactedRevision());
+            throw e;
+        }
     }
 
     /** Rejects an undo that cannot succeed, which keeps it out of the log unless it has a request ID. */

@@ -12,7 +12,9 @@ import io.actd.protocol.mvcc.Event;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.lease.LeaseView;
 import io.actd.statemachine.operation.State;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The changes with which an undo restores its range, as of one revision of the store. */
 final class UndoPlan {
@@ -63,7 +65,7 @@ final class UndoPlan {
         return extent;
     }
 
-    private static String quote(ByteString key) {
+    static String quote(ByteString key) {
         var start = key.substring(0, Math.min(key.size(), MAX_NAMED_KEY_BYTES));
         return '"' + TextFormat.escapeBytes(start) + (start.size() < key.size() ? "...\"" : "\"");
     }
@@ -73,11 +75,23 @@ final class UndoPlan {
      * key-value and {@code prev_kv} the current one. Blocking I/O.
      */
     UndoResponse.Builder forEach(Consumer<Event> action) {
+        return forEach(key -> true, action);
+    }
+
+    private UndoResponse.Builder forEach(Predicate<byte[]> selected, Consumer<Event> action) {
         var changes = new UndoChanges(id -> leases.find(id) != null, action);
         history.differences(
                 request.getToRevision(),
                 revision,
+                selected,
                 difference -> changes.compare(difference.earlier(), difference.later()));
         return changes.counts();
+    }
+
+    /** Throws {@link RequestException} if the undo would change a {@link ProtectedKey}. Blocking I/O. */
+    void requireUnprotected() {
+        forEach(
+                key -> ProtectedKey.isCandidate(new String(key, StandardCharsets.ISO_8859_1)),
+                ProtectedKey::requireUnprotected);
     }
 }

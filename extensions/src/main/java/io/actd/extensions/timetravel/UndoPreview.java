@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 
 /**
- * Reports what an {@link Undo} would change now, or the error with which its revisions or its size would make it fail. On request, it
+ * Reports what an {@link Undo} would change now, or the error with which its revisions, size or keys would make it fail. On request, it
  * splits a range that is too large into steps, each of which the client applies as an ordinary undo.
  *
  * @param deadlineNanos the planning of steps stops at this {@code Clock.clientNanoTime}; 0 for never
@@ -64,7 +64,10 @@ record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, De
 
     private static UndoResponse.Builder preview(UndoPlan plan, FirstEvents events) {
         plan.check();
-        return plan.forEach(events::add);
+        return plan.forEach(change -> {
+            ProtectedKey.requireUnprotected(change);
+            events.add(change);
+        });
     }
 
     private UndoResponse.Builder previewSteps(State state, long revision, FirstEvents events) {

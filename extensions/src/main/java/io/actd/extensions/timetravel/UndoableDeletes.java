@@ -5,6 +5,7 @@ import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Selects the mass deletes that an operator should know of. It costs a few lookups in the key index for each, and no I/O. */
@@ -28,7 +29,9 @@ public final class UndoableDeletes {
                             run.lastRevision(),
                             run.keys(),
                             reader.mayRead(KeyRange.ofPrefix(prefix)) ? prefix : null,
-                            RevisionTimes.of(state).millisOf(run.lastRevision()));
+                            RevisionTimes.of(state).millisOf(run.lastRevision()),
+                            run.sampleKeys().stream()
+                                    .anyMatch(key -> PekkoKeys.isJournal(key.toString(StandardCharsets.ISO_8859_1))));
                 })
                 .toList();
     }

@@ -118,9 +118,9 @@ class DiagnosisTest {
     @Test
     void massDelete_delaysTheAdviceToCompactOnlyWhileItIsRecent() {
         leader.getResourcesBuilder().setOldRecords(100_000);
-        deletes.add(new MassDelete(41, 42, 5000, ByteString.EMPTY, -1000));
+        deletes.add(new MassDelete(41, 42, 5000, ByteString.EMPTY, -1000, false));
         expect("mass-delete");
-        deletes.set(0, new MassDelete(41, 42, 5000, ByteString.EMPTY, -DAY));
+        deletes.set(0, new MassDelete(41, 42, 5000, ByteString.EMPTY, -DAY, false));
         expect("mass-delete", "no-compaction");
     }
 
@@ -128,13 +128,21 @@ class DiagnosisTest {
     void massDelete_comesFirstAndNoCompactionPassesIt() {
         status.getHeaderBuilder().setRevision(99);
         leader.getResourcesBuilder().setOldRecords(100_000).setDiskFreeBytes(0);
-        deletes.add(new MassDelete(41, 42, 5000, ByteString.copyFromUtf8("-it's\0"), 0));
+        deletes.add(new MassDelete(41, 42, 5000, ByteString.copyFromUtf8("-it's\0"), 0, false));
         expect("mass-delete", "disk-full");
         assertEquals(
-                List.of("actdctl undo --to 41 -- '-it'\\''s'", "actdctl compaction --physical 41"),
+                List.of("actdctl undo --to 41 --deletes-only -- '-it'\\''s'", "actdctl compaction --physical 41"),
                 findings(true).stream()
                         .flatMap(each -> each.getCommandsList().stream())
                         .toList());
+    }
+
+    @Test
+    void massDeleteOfAJournal_advisesNoUndo() {
+        deletes.add(new MassDelete(41, 42, 5000, ByteString.copyFromUtf8("pekko/"), 0, true));
+        assertEquals(
+                List.of("actdctl changes pekko/ --by-revision --from 41 --deletes-only"),
+                findings(true).getFirst().getCommandsList());
     }
 
     @Test

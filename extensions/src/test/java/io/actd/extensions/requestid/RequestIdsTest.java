@@ -130,6 +130,19 @@ class RequestIdsTest {
     }
 
     @Test
+    void undoOfAJournalWithoutAPreview_isRefusedDespiteItsId() {
+        var calls = new TestCalls(server);
+        var key = "journal/a\0highest";
+        var undo = UndoRequest.newBuilder()
+                .setKey(bytes(key))
+                .setToRevision(calls.put(key, "1").getHeader().getRevision())
+                .setUnchangedSince(calls.put(key, "2").getHeader().getRevision())
+                .build();
+        var error = errorOf(() -> ExtensionGrpc.newBlockingStub(withId(newId())).undo(undo));
+        assertTrue(error.contains("Pekko journal"), error);
+    }
+
+    @Test
     void noSpaceAlarm_blocksNewIdsButNotRetries() {
         var applied = withId(newId());
         var blocked = withId(newId());

@@ -131,4 +131,20 @@ class UndoableDeletesTest {
         fill("tmp/", 100, 0);
         expect("1000 under jobs/ after " + before);
     }
+
+    @Test
+    void pekkoEntities_areReportedOnlyIfOneRevisionDeletesSeveral() {
+        for (var id : List.of("a", "b", "c")) fill("shop-journal/" + id + "\0event/", 100, 0);
+        fill("shop-journal-tag/t\0a\0", 100, 0);
+        machine.put("shop-journal-id/a", "");
+        machine.delete(delete("shop-journal-", "shop-journal/b"));
+        fill("shop-snapshot-chunk/a\0n/u/", 100, 0);
+        machine.put("shop-snapshot/a\0n", "");
+        machine.delete(delete("shop-snapshot", "shop-snapshot0"));
+        fill("shop-state/Cart|", 100, 0);
+        for (int i = 0; i < 100; i++) machine.delete(delete("shop-state/Cart|%04d".formatted(i)));
+        expect();
+        machine.delete(delete("shop-", "shop."));
+        expect("200 under shop-journal/ after " + (revision() - 1));
+    }
 }
