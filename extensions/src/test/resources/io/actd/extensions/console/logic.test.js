@@ -10,6 +10,7 @@ const { detectLanguage, layoutOf } = await import('./code.js');
 const { busiestPrefixes } = await import('./history.js');
 const { mayBeSecret } = await import('./kubernetes.js');
 const { instance } = await import('./services.js');
+const { parseImport } = await import('./transfer.js');
 const { indent } = await import('./values.js');
 
 const ALL_BYTES = String.fromCharCode(...Array(256).keys());
@@ -74,4 +75,25 @@ test('an instance is passing only with a result of its current check', () => {
   assert.equal(health(record, check, { status: 'passing', mod_revision: '8' }, true), 'pending');
   assert.equal(health(record, undefined, undefined, true), 'unchecked');
   assert.equal(health(record, undefined, undefined, false), 'unknown');
+});
+
+test('an import refuses protected keys under any prefix, and accepts similar ones', () => {
+  const file = (key, value = '', lease = 0) => `{"kvs":[{"key":"${btoa(key)}","value":"${btoa(value)}","version":7,"lease":${lease}}]}`;
+  const uuid = '01234567-0123-0123-0123-0123456789ab';
+  for (const [reason, ...kv] of [
+    [/Pekko journal/, 'shop-journal/a\0highest'],
+    [/Pekko journal/, 'p/snapshot-chunk/a\0n/u/0'],
+    [/durable state/, 'p/state/a', '\x02' + '\0'.repeat(32)],
+    [/Pekko projection/, 'p/projection/total/t', '4096'],
+    [/Pekko projection/, 'p/projection/total/slices-0000-0511', '42:7:cart|1'],
+    [/Pekko cluster/, 'p/cluster/shop/id', uuid],
+    [/a lock/, 'p/lease/singleton', `owner\n${uuid}`, 1],
+    [/a lock/, 'mutex/694d77aa9e38260f', '', 0x694d77aa9e38260fn],
+    [/a queue/, 'work/items/0000000000000001'],
+    [/a queue/, 'work/last', '7'],
+    [/Kubernetes/, '/registry/ranges/serviceips', 'k8s\0'],
+  ]) assert.throws(() => parseImport(file(...kv)), reason);
+  for (const key of ['journal/today', 'terraform/state/a', 'users/7ac', 'name/last', '/registry/configmaps/leases/a'])
+    assert.deepEqual(parseImport(file(key, 'k8s\0', 1)), [[key, 'k8s\0']]);
+  assert.throws(() => parseImport(file('')), /not an export/);
 });

@@ -18,7 +18,9 @@ import java.io.FileFilter;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -312,6 +314,22 @@ class ConsoleIT extends ConsoleTestBase {
         browser.click("#detail a", "Decode");
         browser.sees("#state", "Revision 1", "Customer", "JSON", "{\"name\": \"Ann\"}");
         browseEvents();
+        seeEventInHistory();
+    }
+
+    private static void seeEventInHistory() {
+        var events = "/apps/shop-journal/Cart|42\0event/";
+        var first = call("kv/range", "{'key':'%s','range_end':'%s','limit':1}", events, events + "g");
+        var value =
+                new String(Base64.getDecoder().decode(first.at("/kvs/0/value").asText()), ISO_8859_1);
+        putAll(new TreeMap<>(Map.of(
+                "/apps/shop-journal/Cart|7\0event/0000000000000003",
+                value,
+                "/apps/shop-journal/Cart|7\0highest",
+                "0000000000000003")));
+        open("history?prefix=/apps/");
+        browser.sees(".timeline li:first-child", "Event 3", "Cart|7", "with 1 other key", "ItemAdded");
+        checkLayout("history-event");
     }
 
     private static void browseEvents() {

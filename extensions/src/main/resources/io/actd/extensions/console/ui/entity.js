@@ -116,6 +116,13 @@ function Events({ events, from, to, highest, deleted, show }) {
   <//>`;
 }
 
+/** The first events of one atomic write. */
+export function WrittenEvents({ kv }) {
+  const query = useQuery(signal => objectsOf(kv, {}, signal), [kv.key, kv.mod_revision]);
+  return html`<${Loaded} query=${query}>${events => events.map(event => html`
+    <${StoredObject} label=${event.sequence_nr && count(event.sequence_nr)} object=${event} />`)}<//>`;
+}
+
 function StoredObject({ label, object: { key, unix_millis, serializer_id, manifest, data, gzip, cbor, truncated, problem } }) {
   const [open, setOpen] = useState(false);
   // The member may have cut the last character in two.

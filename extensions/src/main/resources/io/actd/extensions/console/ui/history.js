@@ -3,6 +3,7 @@ import { html, useMemo, useState } from './lib/preact.js';
 import { call, decodeKv, readablePrefixes, state } from './api.js';
 import { folderOf, fromBase64, keyRange, parseKey, prefixOf, prefixRange, rangeFields, showKey } from './bytes.js';
 import { Badge, Card, Empty, KeyLink, Loaded, PageHeader, Paged, PermittedPrefixes, go, link, useQuery } from './components.js';
+import { WrittenEvents, entityOf } from './entity.js';
 import { count, localTime, plural, time } from './format.js';
 import { UndoDialog, UndoReport, changedKeys } from './undo.js';
 import { Diff } from './values.js';
@@ -132,6 +133,27 @@ function Timeline({ scope, from, to, filter, without }) {
     ${undo && html`<${UndoDialog} key="undo" undo=${undo} isFiltered=${isFiltered} onClose=${() => setUndo(null)} />`}`;
 }
 
+/** Returns { kv, entity } if a change adds events to a Pekko journal. They are the first key that their transaction puts. */
+function journalWriteOf(event) {
+  if (event.type === 'DELETE' || event.prev_kv) return null;
+  const kv = decodeKv(event.kv);
+  const entity = entityOf(kv);
+  return entity?.to ? { kv, entity } : null;
+}
+
+/** It has no button for an undo, which would be refused. */
+function JournalWrite({ kv, entity, when, otherKeys, children }) {
+  return html`
+    <header>
+      ${when}
+      <${Badge} tone="good">Event ${count(entity.to)}<//>
+      <span class="grow"><a class="mono" href=${link('pekko', entity)}>${showKey(entity.id)}</a> ${when && html`
+        <span class="muted">revision ${count(kv.mod_revision)}${otherKeys > 0 && `, with ${plural(otherKeys, 'other key')}`}</span>`}</span>
+      ${children}
+    </header>
+    <${WrittenEvents} kv=${kv} />`;
+}
+
 /** One entry of the timeline. The changes of a revision that has several are loaded only on request. */
 function Revision({ change: { event, unix_millis, summary = {} }, scope, filter, onUndo }) {
   const [open, setOpen] = useState(false);
@@ -145,24 +167,28 @@ function Revision({ change: { event, unix_millis, summary = {} }, scope, filter,
   const folder = folderOf(fromBase64(summary.prefix));
   const narrower = scope.range.end && folder.length > prefixOf(scope.range).length ? prefixScope(folder) : null;
   const request = { ...rangeFields((narrower ?? scope).range), ...filter, after_revision: before, to_revision: revision, limit: KEYS_PAGE_SIZE, serializable: true };
+  const write = journalWriteOf(event);
+  const toggle = html`<button aria-expanded=${String(open)} onClick=${() => setOpen(!open)}>${open ? 'Hide keys' : 'Show keys'}</button>`;
   return html`<li class="card">
-    <header>
+    ${write ? html`<${JournalWrite} ...${write} when=${when} otherKeys=${changedKeys(summary) - 1}>${toggle}<//>` : html`<header>
       ${when}
       ${Object.entries(TONES).map(([verb, tone]) => {
         const keys = summary[verb.toLowerCase()];
         return keys && html`<${Badge} tone=${tone}>${verb} ${plural(keys, 'key')}<//>`;
       })}
       <span class="grow"><span class="mono">${showKey(folder)}</span> <span class="muted nowrap">revision ${count(revision)}</span></span>
-      <button aria-expanded=${String(open)} onClick=${() => setOpen(!open)}>${open ? 'Hide keys' : 'Show keys'}</button>
+      ${toggle}
       ${narrower && undoButton('Undo folder', narrower)}
       ${undoAll}
-    </header>
+    </header>`}
     ${open && html`<${Paged} path="actd/changes" field="changes" request=${request}>${changes => changes.map(change => html`
       <div class="card change" key=${change.event.kv.key}><${Change} event=${change.event} undoButton=${undoButton} /></div>`)}<//>`}
   </li>`;
 }
 
 function Change({ event, when, undoButton, children }) {
+  const write = journalWriteOf(event);
+  if (write) return html`<${JournalWrite} ...${write} when=${when} />`;
   const [kv, previous] = [event.kv, event.prev_kv].map(decodeKv);
   const verb = event.type === 'DELETE' ? 'Deleted' : kv.version === '1' ? 'Created' : 'Updated';
   return html`

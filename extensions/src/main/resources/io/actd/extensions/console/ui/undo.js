@@ -18,6 +18,7 @@ export const changedKeys = (...parts) => sum(parts, 'created') + sum(parts, 'upd
 export const UndoHint = ({ leased = true }) => html`<p class="muted">
   History can undo this only until the next compaction, which may be automatic.
   ${leased && ' A key with a lease comes back only while that lease exists, so a key that was put with a TTL usually does not.'}
+  ${' '}Pekko journals, locks and queues do not come back.
 </p>`;
 
 // The report of an incomplete undo outlives its dialog and a reload. It is { text, undo }, without `undo` if that cannot be continued.
