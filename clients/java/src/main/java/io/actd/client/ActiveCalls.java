@@ -72,7 +72,7 @@ final class ActiveCalls {
 
     <Q, A, R> Call<Q, A, R> call(
             MethodDescriptor<Q, A> method, Q request, Function<A, R> result, Idempotency effect, Duration timeout) {
-        return call(method, request, result, effect, timeout, new Metadata());
+        return call(method, request, result, effect, timeout, new Metadata(), Integer.MAX_VALUE);
     }
 
     <Q, A, R> Call<Q, A, R> call(
@@ -81,8 +81,9 @@ final class ActiveCalls {
             Function<A, R> result,
             Idempotency effect,
             Duration timeout,
-            Metadata extensionHeaders) {
-        var call = new Call<>(this, method, request, result, effect, timeout, extensionHeaders);
+            Metadata extensionHeaders,
+            int maxResponseBytes) {
+        var call = new Call<>(this, method, request, result, effect, timeout, extensionHeaders, maxResponseBytes);
         running.add(call);
         if (closed) {
             remove(call);

@@ -77,7 +77,8 @@ public final class AsyncStore {
         return Transaction.when(
                 List.of(conditions),
                 settings.timeout(),
-                (txn, idempotent, timeout) -> toStage(rpc.commit(txn, idempotent, timeout), Function.identity()));
+                (txn, idempotent, timeout, maxBytes) ->
+                        toStage(rpc.commit(txn, idempotent, timeout, maxBytes), Function.identity()));
     }
 
     /** {@link Store#compact}. */

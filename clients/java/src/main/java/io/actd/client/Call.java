@@ -69,6 +69,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private final Function<A, R> result;
     private final Idempotency idempotency;
     private final Interception interception;
+    private final int maxResponseBytes;
     private final long deadline;
     private final long hedgeDelayNanos;
 
@@ -96,11 +97,13 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             Function<A, R> result,
             Idempotency idempotency,
             Duration timeout,
-            Metadata extensionHeaders) {
+            Metadata extensionHeaders,
+            int maxResponseBytes) {
         this.calls = calls;
         this.method = method;
         this.request = request;
         this.extensionHeaders = extensionHeaders;
+        this.maxResponseBytes = maxResponseBytes;
         this.result = result;
         this.idempotency = idempotency;
         this.interception = new Interception(
@@ -256,6 +259,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     }
 
     private void succeed(A response) {
+        interception.onResponse(request, response);
         R value;
         try {
             value = result.apply(response);
@@ -433,7 +437,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
 
     private CallOptions options() {
         var own = Deadline.after(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
-        return CallOptions.DEFAULT.withDeadline(own.offset(DEADLINE_MARGIN_MILLIS, TimeUnit.MILLISECONDS));
+        return CallOptions.DEFAULT
+                .withMaxInboundMessageSize(maxResponseBytes)
+                .withDeadline(own.offset(DEADLINE_MARGIN_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     /** One attempt to send the request to one endpoint. */

@@ -162,7 +162,7 @@ public final class Store implements AutoCloseable {
         return Transaction.when(
                 List.of(conditions),
                 settings.timeout(),
-                (txn, idempotent, timeout) -> await(rpc.commit(txn, idempotent, timeout)));
+                (txn, idempotent, timeout, maxBytes) -> await(rpc.commit(txn, idempotent, timeout, maxBytes)));
     }
 
     /** Compacts the store: revisions before {@code revision} can no longer be read. */

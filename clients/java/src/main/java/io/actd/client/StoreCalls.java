@@ -109,7 +109,8 @@ final class StoreCalls {
                         response),
                 Idempotency.AT_MOST_ONCE,
                 calls.settings().timeout(),
-                PutOptions.of(put).headers());
+                PutOptions.of(put).headers(),
+                Integer.MAX_VALUE);
     }
 
     CompletableFuture<Result.DeleteResult> delete(Op.Delete delete) {
@@ -120,7 +121,10 @@ final class StoreCalls {
                 Idempotency.AT_MOST_ONCE);
     }
 
-    CompletableFuture<Result.TxnResult> commit(Op.Txn txn, boolean idempotent, Duration timeout) {
+    CompletableFuture<Result.TxnResult> commit(Op.Txn txn, boolean idempotent, Duration timeout, int maxResponseBytes) {
+        // The error would claim that nothing was written.
+        if (maxResponseBytes < Integer.MAX_VALUE && !isReadOnly(txn))
+            throw new IllegalArgumentException("only a read-only transaction can limit its response");
         var idempotency = isReadOnly(txn)
                 ? Idempotency.READ_ONLY
                 : idempotent ? Idempotency.IDEMPOTENT : Idempotency.AT_MOST_ONCE;
@@ -141,7 +145,8 @@ final class StoreCalls {
                         response),
                 idempotency,
                 timeout,
-                options.headers());
+                options.headers(),
+                maxResponseBytes);
     }
 
     private static boolean isReadOnly(Op op) {

@@ -12,23 +12,26 @@ import java.util.List;
 public final class Transaction<R> {
     /** Sends the transaction. */
     interface Commit<R> {
-        R commit(Op.Txn txn, boolean idempotent, Duration timeout);
+        R commit(Op.Txn txn, boolean idempotent, Duration timeout, int maxResponseBytes);
     }
 
     private final Op.Txn txn;
     private final boolean idempotent;
     private final Duration timeout;
+    private final int maxResponseBytes;
     private final Commit<R> commit;
 
-    Transaction(Op.Txn txn, boolean idempotent, Duration timeout, Commit<R> commit) {
+    Transaction(Op.Txn txn, boolean idempotent, Duration timeout, int maxResponseBytes, Commit<R> commit) {
         this.txn = txn;
         this.idempotent = idempotent;
         this.timeout = timeout;
+        this.maxResponseBytes = maxResponseBytes;
         this.commit = commit;
     }
 
     static <R> Transaction<R> when(List<Condition> conditions, Duration timeout, Commit<R> commit) {
-        return new Transaction<>(new Op.Txn(conditions, List.of(), List.of()), false, timeout, commit);
+        return new Transaction<>(
+                new Op.Txn(conditions, List.of(), List.of()), false, timeout, Integer.MAX_VALUE, commit);
     }
 
     private static <T> List<T> join(List<T> some, List<T> more) {
@@ -38,7 +41,8 @@ public final class Transaction<R> {
     }
 
     private Transaction<R> with(List<Condition> conditions, List<Op> then, List<Op> otherwise) {
-        return new Transaction<>(new Op.Txn(conditions, then, otherwise), idempotent, timeout, commit);
+        return new Transaction<>(
+                new Op.Txn(conditions, then, otherwise), idempotent, timeout, maxResponseBytes, commit);
     }
 
     /** Adds conditions, which must all hold as well. */
@@ -62,20 +66,32 @@ public final class Transaction<R> {
      * was applied. Only useful with etcd: actd retries every transaction, and applies it once unless it is idempotent.
      */
     public Transaction<R> idempotent() {
-        return new Transaction<>(txn, true, timeout, commit);
+        return new Transaction<>(txn, true, timeout, maxResponseBytes, commit);
     }
 
     /** Overrides the client's timeout for this transaction. */
     public Transaction<R> withTimeout(Duration timeout) {
-        return new Transaction<>(txn, idempotent, timeout, commit);
+        return new Transaction<>(txn, idempotent, timeout, maxResponseBytes, commit);
+    }
+
+    /**
+     * Limits the response of a read-only transaction to that many bytes. A larger one is not received, and the call
+     * fails with the status {@code RESOURCE_EXHAUSTED}.
+     *
+     * @throws IllegalArgumentException if the limit is not positive
+     */
+    public Transaction<R> withMaxResponseBytes(int bytes) {
+        if (bytes <= 0) throw new IllegalArgumentException("the limit must be positive: " + bytes);
+        return new Transaction<>(txn, idempotent, timeout, bytes, commit);
     }
 
     /**
      * Sends the transaction.
      *
-     * @throws IllegalArgumentException if its puts differ in their TTL, or only some have a sequential key
+     * @throws IllegalArgumentException if its puts differ in their TTL, or only some have a sequential key, or if it
+     *     writes and has a limit for its response
      */
     public R commit() {
-        return commit.commit(txn, idempotent, timeout);
+        return commit.commit(txn, idempotent, timeout, maxResponseBytes);
     }
 }
