@@ -45,6 +45,9 @@ final class PekkoDecoder {
     private static final Pattern EVENT_KEY = Pattern.compile("\0event/[0-9a-f]{16}\\z");
     private static final Pattern SNAPSHOT_KEY = Pattern.compile("\0[0-9a-f]{16}\\z");
 
+    /** The format version of a value that refers to chunks. */
+    private static final byte CHUNKED_SNAPSHOT = 4;
+
     // The tags of PersistentMessage and PersistentPayload in Pekko's MessageFormats.proto: number << 3 | wire type.
     private static final int WRITE_EVENT = 1 << 3 | 2;
     private static final int EVENT_PAYLOAD = 1 << 3 | 2;
@@ -81,7 +84,9 @@ final class PekkoDecoder {
             if (name.contains("journal/") && EVENT_KEY.matcher(name).find()) {
                 addEvents(value, decoded);
             } else if (name.contains("snapshot/") && SNAPSHOT_KEY.matcher(name).find()) {
-                decoded.addPekkoObjects(readable(snapshot(payload(value))));
+                if (!value.isEmpty() && value.byteAt(0) == CHUNKED_SNAPSHOT)
+                    decoded.setProblem("The snapshot is stored in chunks, and is too large to show.");
+                else decoded.addPekkoObjects(readable(snapshot(payload(value))));
             } else if (name.contains("state/") && !value.isEmpty() && isPayloadVersion(value.byteAt(0))) {
                 decoded.addPekkoObjects(readable(payload(value)));
             } else {

@@ -129,6 +129,15 @@ class PekkoDecoderTest {
     }
 
     @Test
+    void chunkedSnapshot_isNotCalledMalformed() {
+        var key = copyFromUtf8("pekko/snapshot/cart\0" + "0".repeat(16));
+        assertTrue(decode(key, ByteString.fromHex("04"), 0)
+                .orElseThrow()
+                .getProblem()
+                .contains("chunks"));
+    }
+
+    @Test
     void valueOfAnotherKey_isNotDecoded() {
         assertEquals(Optional.empty(), decode(copyFromUtf8("config/a"), write(1, JSON, ByteString.EMPTY), 0));
         assertEquals(Optional.empty(), decode(copyFromUtf8("terraform/state/a"), copyFromUtf8("{}"), 0));
