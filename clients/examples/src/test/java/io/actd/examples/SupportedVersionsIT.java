@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the packaged libraries and the tutorials on Java 17, with several versions of Pekko and Scala. */
@@ -160,10 +161,14 @@ class SupportedVersionsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1.0.3", "2.0.0-M4"})
-    void unsupportedPekko_failsTheStartAndNamesTheRange(String version, ActdCluster cluster) throws IOException {
+    @CsvSource({
+        "1.0.3, actd-pekko requires Apache Pekko 1.1 or newer",
+        "2.0.0-M4, actd.journal requires Apache Pekko 1.x"
+    })
+    void unsupportedPekko_failsTheStartAndNamesTheRange(String version, String range, ActdCluster cluster)
+            throws IOException {
         try (var node = start("any", "-Dpekko.version=" + version, "-Dendpoints=" + cluster.endpoints())) {
-            awaitLine(node, "requires Apache Pekko 1.1 or a later 1.x, but the class path has Pekko " + version);
+            awaitLine(node, range + ", but the class path has Pekko " + version);
             assertEquals(1, node.awaitExit());
         }
     }

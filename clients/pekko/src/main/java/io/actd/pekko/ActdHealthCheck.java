@@ -16,6 +16,7 @@ import org.apache.pekko.event.LoggingAdapter;
  *
  * <p>The check is a linearizable read under {@code actd.prefix}. It therefore fails if no member is reachable, the store
  * has no quorum, or access is denied. During an outage of the store it fails on all nodes, so do not use it for liveness.
+ * It also fails while the node {@linkplain ActdStore#shutDownOnRestore shuts down after a restore}.
  */
 public final class ActdHealthCheck implements Supplier<CompletionStage<Boolean>> {
     private final ActdStore store;
@@ -37,6 +38,7 @@ public final class ActdHealthCheck implements Supplier<CompletionStage<Boolean>>
             read = store.store()
                     .async()
                     .get(store.prefix() + "health")
+                    .thenRun(store::checkNotRestored)
                     .handle((value, failure) -> {
                         if (failure != null) log.warning("cannot read from the store: {}", failure.getMessage());
                         return failure == null;

@@ -7,6 +7,7 @@ import io.actd.client.recipes.ServiceRegistry;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -29,7 +30,12 @@ public final class ActdStore implements Extension {
      */
     private static final Duration HEDGE_DELAY = Duration.ofMillis(300);
 
+    private static final Duration RESTORE_CHECK_INTERVAL = Duration.ofSeconds(1);
+
     private static final Id ID = new Id();
+
+    /** The reason for a shutdown after a restore. {@code reference.conf} gives it an exit status. */
+    record StoreRestored() implements CoordinatedShutdown.Reason {}
 
     /** The key under which Pekko finds this extension. */
     public static final class Id extends AbstractExtensionId<ActdStore> implements ExtensionIdProvider {
@@ -44,22 +50,28 @@ public final class ActdStore implements Extension {
         }
     }
 
+    private final ExtendedActorSystem system;
     private final Store store;
     private final String prefix;
     private final Duration sessionTimeout;
     private final ServiceRegistry services;
     private final LoggingAdapter log;
+    private final AtomicBoolean shutsDownOnRestore = new AtomicBoolean();
+    private final AtomicBoolean restored = new AtomicBoolean();
     private @Nullable CompletableFuture<Session> session; // guarded by this
 
     private ActdStore(ExtendedActorSystem system) {
         var settings = ActdSettings.of(system.settings().config());
+        this.system = system;
         this.prefix = settings.prefix();
         this.sessionTimeout = settings.sessionTimeout();
         // The client is the first to parse the contents of the files.
         this.store = ActdSettings.read(
                 "tls",
                 ActdSettings.TLS_EXAMPLE,
-                path -> Store.connect(settings.client().withHedgeDelay(HEDGE_DELAY)));
+                path -> Store.connect(settings.client()
+                        .withHedgeDelay(HEDGE_DELAY)
+                        .withInterceptor(new RestoreDetector(this::onRestore))));
         try {
             this.services = ActdSettings.read(
                     "service-prefix",
@@ -107,6 +119,35 @@ public final class ActdStore implements Extension {
     /** How long leases and registrations remain after their node has died. */
     public Duration sessionTimeout() {
         return sessionTimeout;
+    }
+
+    /**
+     * From now on, shuts the actor system down if the store is restored from a backup, and reads from the store once per
+     * second to notice that. The persistence plugins call this, because entities would keep state that the store has lost.
+     */
+    public void shutDownOnRestore() {
+        if (!shutsDownOnRestore.getAndSet(true)) pollLater();
+    }
+
+    private void pollLater() {
+        Runnable poll = () -> store.async().get(prefix + "health").whenComplete((found, failure) -> {
+            if (!store.isClosed()) pollLater();
+        });
+        system.scheduler().scheduleOnce(RESTORE_CHECK_INTERVAL, poll, system.dispatcher());
+    }
+
+    private void onRestore(String evidence) {
+        if (!shutsDownOnRestore.get() || restored.getAndSet(true)) return;
+        log.error(
+                "shutting down: the store was restored from a backup or recreated ({}), so entities may have state that it has lost",
+                evidence);
+        system.dispatcher().execute(() -> CoordinatedShutdown.get(system).run(new StoreRestored()));
+    }
+
+    /** Throws an {@link IllegalStateException} if {@link #shutDownOnRestore} has noticed a restore. */
+    public void checkNotRestored() {
+        if (restored.get())
+            throw new IllegalStateException("the store was restored from a backup, so this node must restart");
     }
 
     /** The session that all leases of this node share; a new one if the last was lost. */

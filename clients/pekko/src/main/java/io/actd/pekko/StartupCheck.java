@@ -1,7 +1,8 @@
 package io.actd.pekko;
 
-import java.util.regex.Pattern;
+import java.util.List;
 import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 
@@ -10,13 +11,12 @@ import org.apache.pekko.actor.Extension;
  *
  * <ul>
  *   <li>An unsupported version of Pekko causes an {@link IllegalStateException}. Otherwise a linkage error would stop the
- *     application later: in Pekko 2, the methods of journals and snapshot stores have other return types.
+ *       application later.
  *   <li>An invalid setting causes a {@link com.typesafe.config.ConfigException}. Otherwise it would be noticed only
  *     when the first plugin needs the store, and would fail only the actor of that plugin.
  * </ul>
  */
 public final class StartupCheck extends AbstractExtensionId<Extension> {
-    private static final Pattern SUPPORTED = Pattern.compile("1\\.[1-9].*");
 
     /** Called by Pekko, for {@code pekko.library-extensions}. */
     public StartupCheck() {}
@@ -24,11 +24,28 @@ public final class StartupCheck extends AbstractExtensionId<Extension> {
     @Override
     public Extension createExtension(ExtendedActorSystem system) {
         var version = system.settings().ConfigVersion();
-        if (!SUPPORTED.matcher(version).matches()) {
+        if (version.startsWith("1.0.")) {
             throw new IllegalStateException(
-                    "actd-pekko requires Apache Pekko 1.1 or a later 1.x, but the class path has Pekko " + version);
+                    "actd-pekko requires Apache Pekko 1.1 or newer, but the class path has Pekko " + version);
         }
-        ActdSettings.of(system.settings().config());
+        var config = system.settings().config();
+        for (var path : List.of("pekko.persistence.journal.plugin", "pekko.persistence.snapshot-store.plugin")) {
+            if (config.hasPath(path) && config.getString(path).startsWith("actd."))
+                requirePekko1(system, config.getString(path));
+        }
+        ActdSettings.of(config);
         return new Extension() {};
+    }
+
+    /**
+     * Called by the journal and the snapshot store, whose methods have other return types in Pekko 2.
+     *
+     * @throws IllegalStateException unless the version of Pekko is 1.x
+     */
+    public static void requirePekko1(ActorSystem system, String plugin) {
+        var version = system.settings().ConfigVersion();
+        if (!version.startsWith("1."))
+            throw new IllegalStateException(
+                    plugin + " requires Apache Pekko 1.x, but the class path has Pekko " + version);
     }
 }

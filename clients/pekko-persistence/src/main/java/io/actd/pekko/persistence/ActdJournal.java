@@ -7,6 +7,7 @@ import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.pekko.ActdStore;
+import io.actd.pekko.StartupCheck;
 import io.actd.pekko.persistence.EventReader.Range;
 import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
@@ -30,6 +31,7 @@ import scala.jdk.javaapi.FutureConverters;
  * {@link ActdReadJournal} queries the events.
  */
 public final class ActdJournal extends AsyncWriteJournal {
+    private final ActdStore shared;
     private final AsyncStore store;
     private final Serialization serialization;
     private final JournalKeys keys;
@@ -44,7 +46,9 @@ public final class ActdJournal extends AsyncWriteJournal {
     /** Called by Pekko. */
     public ActdJournal() {
         var system = context().system();
-        var shared = ActdStore.get(system);
+        StartupCheck.requirePekko1(system, "actd.journal");
+        this.shared = ActdStore.get(system);
+        shared.shutDownOnRestore();
         this.store = shared.store().async();
         this.serialization = SerializationExtension.get(system);
         this.keys = new JournalKeys(shared.prefix());
@@ -59,11 +63,17 @@ public final class ActdJournal extends AsyncWriteJournal {
         var writes = new ArrayList<EventBatch.Write>();
         var first = messages.iterator().next();
         var id = first.persistenceId(); // the same in all messages
-        long previous = gaps.previous(id, first.lowestSequenceNr());
+        long previous = MigratedEvent.in(first)
+                .map(MigratedEvent::previous)
+                .orElseGet(() -> gaps.previous(id, first.lowestSequenceNr()));
         long written = previous;
-        for (var message : messages) {
+        for (var received : messages) {
+            var migrated = MigratedEvent.in(received);
+            var message = migrated.map(event -> event.unwrap(received)).orElse(received);
+            long timeMillis =
+                    migrated.map(event -> event.original().timestamp()).orElseGet(System::currentTimeMillis);
             try {
-                writes.add(EventBatch.Write.of(message, serialization, System.currentTimeMillis()));
+                writes.add(EventBatch.Write.of(message, serialization, timeMillis));
                 written = message.highestSequenceNr();
                 results.add(Optional.empty());
             } catch (Exception e) { // Scala also throws checked ones
@@ -84,7 +94,12 @@ public final class ActdJournal extends AsyncWriteJournal {
     }
 
     private CompletionStage<@Nullable Void> write(EventBatch batch) {
-        return commits.commit(batch).thenCompose(succeeded -> succeeded ? completedStage(null) : onConflict(batch));
+        shared.checkNotRestored();
+        return commits.commit(batch)
+                .exceptionally(failure -> {
+                    throw SizeLimits.explain(failure, "the events of " + batch.id(), batch.bytes());
+                })
+                .thenCompose(succeeded -> succeeded ? completedStage(null) : onConflict(batch));
     }
 
     private CompletionStage<@Nullable Void> onConflict(EventBatch batch) {
@@ -94,6 +109,7 @@ public final class ActdJournal extends AsyncWriteJournal {
                 .then(Op.get(Keys.key(keys.events(id).at(last.last()))), Op.get(keys.highest(id)))
                 .commit()
                 .thenCompose(found -> {
+                    shared.checkNotRestored();
                     // The key already has this value if the first response was lost.
                     if (found.getResult(0).first().map(KeyValue::value).equals(Optional.of(last.value())))
                         return completedStage(null);
@@ -115,9 +131,12 @@ public final class ActdJournal extends AsyncWriteJournal {
         var read = store.when().then(Op.get(keys.highest(id)), snapshot);
         return FutureConverters.asScala(sequencer.then(id, read::commit).thenApply(found -> {
             long highest = JournalKeys.sequence(found.getResult(0));
-            // If neither exists, the entity was deleted after the actor had loaded the snapshot.
-            boolean exists = highest > 0 || found.getResult(1).count() > 0;
-            gaps.set(id, highest, exists ? from : 0);
+            if (highest == 0 && from > 0 && found.getResult(1).count() == 0)
+                throw new IllegalStateException(
+                        id + " has loaded a snapshot at sequence number " + from
+                                + ", but actd has neither that snapshot nor any of its events. If the snapshot is from another"
+                                + " plugin, copy the old journal with JournalMigration, or delete the snapshot if it is obsolete");
+            gaps.set(id, highest, from);
             return highest;
         }));
     }

@@ -1,6 +1,7 @@
 package io.actd.pekko.persistence;
 
 import com.typesafe.config.Config;
+import io.actd.pekko.ActdStore;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.query.ReadJournalProvider;
 
@@ -10,6 +11,7 @@ public final class ActdReadJournalProvider implements ReadJournalProvider {
 
     /** Called by Pekko. */
     public ActdReadJournalProvider(ExtendedActorSystem system, Config config) {
+        ActdStore.get(system).shutDownOnRestore();
         this.journal = new ActdReadJournal(system, config.getString("write-plugin"));
     }
 

@@ -1,19 +1,16 @@
 package io.actd.pekko.persistence;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import io.actd.client.AsyncStore;
-import io.actd.client.Bytes;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
-import io.actd.client.StoreException;
 import io.actd.pekko.ActdStore;
+import io.actd.pekko.StartupCheck;
 import io.actd.pekko.persistence.JournalKeys.Numbered;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Pattern;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
@@ -25,107 +22,111 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
-/** Keeps each snapshot in one key of the store: {@code pekko.persistence.snapshot-store.plugin = actd.snapshot}. */
+/** Keeps snapshots in the store, large ones in chunks: {@code pekko.persistence.snapshot-store.plugin = actd.snapshot}. */
 public final class ActdSnapshotStore extends SnapshotStore {
-    private static final Pattern TOO_LARGE = Pattern.compile("too large|larger than max");
+    private static final int KEYS_PER_PAGE = 1000;
+
+    /** A snapshot from {@link JournalMigration}, which keeps its time and its metadata. */
+    record Migrated(SelectedSnapshot original) {}
 
     private final AsyncStore store;
     private final Serialization serialization;
     private final JournalKeys layout;
+    private final SnapshotStorage storage;
 
     /** Called by Pekko. */
     public ActdSnapshotStore() {
         var system = context().system();
+        StartupCheck.requirePekko1(system, "actd.snapshot");
         var shared = ActdStore.get(system);
+        shared.shutDownOnRestore();
         this.store = shared.store().async();
         this.serialization = SerializationExtension.get(system);
         this.layout = new JournalKeys(shared.prefix());
+        this.storage = new SnapshotStorage(shared, layout);
     }
 
-    private Keys range(String id, SnapshotSelectionCriteria criteria) {
-        return layout.snapshots(id).between(Math.max(0, criteria.minSequenceNr()), criteria.maxSequenceNr());
-    }
-
-    private Bytes key(SnapshotMetadata metadata) {
-        return layout.snapshots(metadata.persistenceId()).at(metadata.sequenceNr());
+    private static SnapshotMetadata metadata(String id, KeyValue stored) {
+        return new SnapshotMetadata(id, Numbered.sequence(stored), SnapshotStorage.timeMillis(stored));
     }
 
     @Override
     public Future<Optional<SelectedSnapshot>> doLoadAsync(String id, SnapshotSelectionCriteria criteria) {
-        if (criteria.maxSequenceNr() < criteria.minSequenceNr())
-            return FutureConverters.asScala(CompletableFuture.completedStage(Optional.empty()));
-        var keys = range(id, criteria);
-        return FutureConverters.asScala(
-                store.get(Op.get(keys).keysOnly()).thenCompose(found -> newest(id, found.keyValues(), criteria)));
+        return FutureConverters.asScala(load(id, criteria, criteria.maxSequenceNr()));
     }
 
-    private CompletionStage<Optional<SelectedSnapshot>> newest(
-            String id, List<KeyValue> oldestFirst, SnapshotSelectionCriteria criteria) {
-        if (oldestFirst.isEmpty()) return CompletableFuture.completedStage(Optional.empty());
-        var candidate = oldestFirst.get(oldestFirst.size() - 1);
-        var others = oldestFirst.subList(0, oldestFirst.size() - 1);
-        return store.get(Op.get(Keys.key(candidate.key()))).thenCompose(found -> {
-            var payload = found.first().map(keyValue -> Payload.of(keyValue.value()));
-            var metadata = new SnapshotMetadata(
-                    id, Numbered.sequence(candidate), payload.map(Payload::time).orElse(0L));
-            if (payload.isEmpty() || !criteria.matches(metadata)) return newest(id, others, criteria);
-            var snapshot = (Snapshot) payload.get().object(serialization);
-            var extra = payload.get().metadata();
-            if (extra != null) metadata = metadata.withMetadata(extra.object(serialization));
-            return CompletableFuture.completedStage(Optional.of(SelectedSnapshot.create(metadata, snapshot.data())));
+    private CompletionStage<Optional<SelectedSnapshot>> load(String id, SnapshotSelectionCriteria criteria, long to) {
+        return newest(id, Math.max(0, criteria.minSequenceNr()), to).thenCompose(stored -> {
+            if (stored.isEmpty()) return completedStage(Optional.empty());
+            var metadata = metadata(id, stored.get());
+            if (!criteria.matches(metadata)) return load(id, criteria, metadata.sequenceNr() - 1);
+            return storage.load(id, stored.get())
+                    .thenCompose(payload -> payload.isEmpty()
+                            ? load(id, criteria, to)
+                            : completedStage(Optional.of(deserialize(metadata, payload.get()))));
         });
+    }
+
+    private CompletionStage<Optional<KeyValue>> newest(String id, long from, long to) {
+        if (to < from) return completedStage(Optional.empty());
+        var last = Op.get(layout.snapshots(id).between(from, to))
+                .keysOnly()
+                .order(Op.Order.KEY_DESCENDING)
+                .limit(1);
+        return store.get(last).thenCompose(listed -> {
+            if (listed.keyValues().isEmpty()) return completedStage(Optional.empty());
+            return store.get(Op.get(Keys.key(listed.keyValues().get(0).key())))
+                    .thenCompose(found -> found.count() == 0 ? newest(id, from, to) : completedStage(found.first()));
+        });
+    }
+
+    private SelectedSnapshot deserialize(SnapshotMetadata metadata, Payload payload) {
+        var snapshot = (Snapshot) payload.object(serialization);
+        var extra = payload.metadata();
+        return SelectedSnapshot.create(
+                extra == null ? metadata : metadata.withMetadata(extra.object(serialization)), snapshot.data());
     }
 
     @Override
     public Future<@Nullable Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
+        if (snapshot instanceof Migrated migrated)
+            return doSaveAsync(migrated.original.metadata(), migrated.original.snapshot());
         var payload = Payload.of(serialization, "", metadata.timestamp(), new Snapshot(snapshot));
         if (metadata.metadata().isDefined())
             payload = payload.withMetadata(
                     Payload.of(serialization, "", 0, metadata.metadata().get()));
-        var value = payload.bytes();
-        var key = key(metadata);
-        return FutureConverters.asScala(
-                store.when().then(Op.put(key, value)).commit().handle((done, failure) -> {
-                    if (failure == null) return null;
-                    if (failure instanceof StoreException
-                            && TOO_LARGE
-                                    .matcher(String.valueOf(failure.getMessage()))
-                                    .find())
-                        throw new IllegalArgumentException("a snapshot of " + value.length()
-                                + " bytes exceeds the server's --max-request-bytes (1.5 MiB by default)");
-                    throw new CompletionException(failure);
-                }));
+        return FutureConverters.asScala(storage.save(metadata.persistenceId(), metadata.sequenceNr(), payload));
     }
 
     @Override
     public Future<@Nullable Void> doDeleteAsync(SnapshotMetadata metadata) {
-        var key = Keys.key(key(metadata));
-        return FutureConverters.asScala(delete(key));
+        return FutureConverters.asScala(
+                storage.delete(metadata.persistenceId(), metadata.sequenceNr(), metadata.sequenceNr()));
     }
 
     @Override
     public Future<@Nullable Void> doDeleteAsync(String id, SnapshotSelectionCriteria criteria) {
-        if (criteria.maxSequenceNr() < criteria.minSequenceNr())
-            return FutureConverters.asScala(CompletableFuture.completedStage(null));
-        var keys = range(id, criteria);
-        if (criteria.maxTimestamp() == Long.MAX_VALUE && criteria.minTimestamp() <= 0)
-            return FutureConverters.asScala(delete(keys));
-        return FutureConverters.asScala(store.getAll(keys).thenCompose(found -> {
-            CompletionStage<@Nullable Void> all = CompletableFuture.completedStage(null);
-            for (var keyValue : found.keyValues()) {
-                var metadata = new SnapshotMetadata(
-                        id,
-                        Numbered.sequence(keyValue),
-                        Payload.of(keyValue.value()).time());
-                if (!criteria.matches(metadata)) continue;
-                var one = Keys.key(keyValue.key());
-                all = all.thenCompose(before -> delete(one));
-            }
-            return all;
-        }));
+        return FutureConverters.asScala(delete(id, criteria, Math.max(0, criteria.minSequenceNr())));
     }
 
-    private CompletionStage<@Nullable Void> delete(Keys keys) {
-        return store.when().then(Op.delete(keys)).commit().thenApply(done -> null);
+    private CompletionStage<@Nullable Void> delete(String id, SnapshotSelectionCriteria criteria, long from) {
+        long to = criteria.maxSequenceNr();
+        if (to < from) return completedStage(null);
+        if (criteria.maxTimestamp() == Long.MAX_VALUE && criteria.minTimestamp() <= 0)
+            return storage.delete(id, from, to);
+        var read = Op.get(layout.snapshots(id).between(from, to));
+        return SizeLimits.readPage(KEYS_PER_PAGE, count -> store.when().then(read.limit(count)))
+                .thenCompose(found -> {
+                    var page = found.getResult(0).keyValues();
+                    CompletionStage<@Nullable Void> all = completedStage(null);
+                    for (var stored : page) {
+                        long sequence = Numbered.sequence(stored);
+                        if (criteria.matches(metadata(id, stored)))
+                            all = all.thenCompose(before -> storage.delete(id, sequence, sequence));
+                    }
+                    if (!found.getResult(0).hasMore()) return all;
+                    long next = Numbered.sequence(page.get(page.size() - 1)) + 1;
+                    return all.thenCompose(before -> delete(id, criteria, next));
+                });
     }
 }

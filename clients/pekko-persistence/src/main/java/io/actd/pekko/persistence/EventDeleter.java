@@ -63,6 +63,7 @@ record EventDeleter(AsyncStore store, JournalKeys keys) {
                                 Op.delete(keys.deleted(id)),
                                 Op.delete(keys.events(id).all()),
                                 Op.delete(keys.snapshots(id).all()),
+                                Op.delete(keys.snapshotChunks(id, 0, Long.MAX_VALUE)),
                                 Op.delete(Keys.key(keys.idIndex().concat(id))))
                         .commit())
                 .thenCompose(done -> done.succeeded() ? completeDeleteAll(id) : deleteAll(id));
@@ -75,9 +76,9 @@ record EventDeleter(AsyncStore store, JournalKeys keys) {
 
     /** @param eventsDeleted stops holding when the sequence numbers begin to belong to another entity with this ID */
     private CompletionStage<@Nullable Void> deleteTagEntries(String id, long from, long to, Condition eventsDeleted) {
-        return store.when(eventsDeleted)
-                .then(Op.get(keys.tagsOf(id).between(from, to)).limit(LISTS_PER_PAGE))
-                .commit()
+        var read = Op.get(keys.tagsOf(id).between(from, to));
+        return SizeLimits.readPage(
+                        LISTS_PER_PAGE, count -> store.when(eventsDeleted).then(read.limit(count)))
                 .thenCompose(found -> {
                     var lists = found.succeeded() ? found.getResult(0).keyValues() : List.<KeyValue>of();
                     if (lists.isEmpty()) return completedStage(null);

@@ -4,6 +4,8 @@ import io.actd.client.AsyncStore;
 import io.actd.client.Condition;
 import io.actd.client.KeyValue;
 import io.actd.client.Op;
+import io.actd.client.Result;
+import io.actd.client.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,44 +51,45 @@ record EventReader(AsyncStore store, JournalKeys keys, Serialization serializati
         // A write's key ends in its last sequence number, which may lie beyond the range. Each write has an event.
         long from = Math.max(1, range.from);
         long limit = Math.max(1, Math.min(range.to - from + 1, range.pageWrites));
-        return read(
-                id, range, Op.get(keys.events(id).between(from, Long.MAX_VALUE)).limit(limit), conditions);
+        var writes = Op.get(keys.events(id).between(from, Long.MAX_VALUE));
+        return toPage(range, SizeLimits.readPage(limit, count -> read(id, writes.limit(count), conditions)));
     }
 
     /** Reads the events that an entry of a tag's index lists, and the events between them; none if the condition fails. */
     CompletionStage<List<PersistentRepr>> events(TagEntry entry, Condition condition) {
         var sequences = entry.sequences();
         var range = new Range(sequences.get(0), sequences.get(sequences.size() - 1));
-        return read(entry.id(), range, Op.get(keys.events(entry.id()).between(range.from, entry.last())), condition)
-                .thenApply(Page::events);
+        // One request has written these keys, which bounds their size.
+        var writes = Op.get(keys.events(entry.id()).between(range.from, entry.last()));
+        return toPage(range, read(entry.id(), writes, condition).commit()).thenApply(Page::events);
     }
 
-    private CompletionStage<Page> read(String id, Range range, Op.Get getWrites, Condition... conditions) {
-        return store.when(conditions)
-                .then(Op.get(keys.deleted(id)), getWrites, Op.get(keys.highest(id)))
-                .commit()
-                .thenApply(found -> {
-                    if (!found.succeeded()) return new Page(List.of(), Range.EMPTY, Optional.empty());
-                    long from = Math.max(range.from, JournalKeys.sequence(found.getResult(0)) + 1);
-                    var writes = found.getResult(1);
-                    var events = new ArrayList<PersistentRepr>();
-                    long next = from;
-                    long bytes = 1;
-                    for (var stored : writes.keyValues()) {
-                        var write = serialization
-                                .deserialize(stored.value().toByteArray(), AtomicWrite.class)
-                                .get();
-                        for (var event : CollectionConverters.asJava(write.payload()))
-                            if (event.sequenceNr() >= from && event.sequenceNr() <= range.to) events.add(event);
-                        bytes += stored.value().length();
-                        next = write.highestSequenceNr() + 1;
-                        if (next > range.to) break;
-                    }
-                    long pageWrites = Math.min(
-                            MAX_PAGE_WRITES,
-                            PAGE_BYTES * (long) writes.keyValues().size() / bytes);
-                    var rest = writes.hasMore() ? new Range(next, range.to, pageWrites) : Range.EMPTY;
-                    return new Page(events, rest, found.getResult(2).first());
-                });
+    private Transaction<CompletionStage<Result.TxnResult>> read(String id, Op.Get getWrites, Condition... conditions) {
+        return store.when(conditions).then(Op.get(keys.deleted(id)), getWrites, Op.get(keys.highest(id)));
+    }
+
+    private CompletionStage<Page> toPage(Range range, CompletionStage<Result.TxnResult> response) {
+        return response.thenApply(found -> {
+            if (!found.succeeded()) return new Page(List.of(), Range.EMPTY, Optional.empty());
+            long from = Math.max(range.from, JournalKeys.sequence(found.getResult(0)) + 1);
+            var writes = found.getResult(1);
+            var events = new ArrayList<PersistentRepr>();
+            long next = from;
+            long bytes = 1;
+            for (var stored : writes.keyValues()) {
+                var write = serialization
+                        .deserialize(stored.value().toByteArray(), AtomicWrite.class)
+                        .get();
+                for (var event : CollectionConverters.asJava(write.payload()))
+                    if (event.sequenceNr() >= from && event.sequenceNr() <= range.to) events.add(event);
+                bytes += stored.value().length();
+                next = write.highestSequenceNr() + 1;
+                if (next > range.to) break;
+            }
+            long pageWrites = Math.min(
+                    MAX_PAGE_WRITES, PAGE_BYTES * (long) writes.keyValues().size() / bytes);
+            var rest = writes.hasMore() ? new Range(next, range.to, pageWrites) : Range.EMPTY;
+            return new Page(events, rest, found.getResult(2).first());
+        });
     }
 }

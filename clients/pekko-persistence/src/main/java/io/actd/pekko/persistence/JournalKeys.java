@@ -77,6 +77,18 @@ record JournalKeys(String prefix) {
         return new Numbered(prefix + "snapshot/" + id + SEPARATOR);
     }
 
+    /** The prefix of the chunks of the snapshots at a sequence number. */
+    String snapshotChunks(String id, long sequence) {
+        return prefix + "snapshot-chunk/" + id + SEPARATOR + hex(sequence) + "/";
+    }
+
+    /** The chunks of the snapshots between two sequence numbers, inclusive. */
+    Keys snapshotChunks(String id, long first, long last) {
+        return Keys.range(
+                Bytes.of(snapshotChunks(id, first)),
+                Keys.prefix(snapshotChunks(id, last)).end());
+    }
+
     /** The prefix of the keys that list the persistence IDs. */
     Bytes idIndex() {
         return Bytes.of(prefix + "journal-id/");

@@ -36,6 +36,7 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
     private static final int PARALLELISM = 8;
     private static final long LATEST_REVISION = 0;
 
+    private final ActdStore shared;
     private final AsyncStore store;
     private final KeyFeed feed;
     private final Serialization serialization;
@@ -45,7 +46,8 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
     private final PerIdSequencer sequencer = new PerIdSequencer();
 
     StateStore(ExtendedActorSystem system) {
-        var shared = ActdStore.get(system);
+        this.shared = ActdStore.get(system);
+        shared.shutDownOnRestore();
         this.store = shared.store().async();
         this.feed = new KeyFeed(store);
         this.serialization = SerializationExtension.get(system);
@@ -107,6 +109,7 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
     /** @param change makes the new payload from the tag of the stored one */
     private CompletionStage<Done> write(String id, long revision, Function<String, Payload> change) {
         return sequencer.then(id, () -> store.get(states + id).thenCompose(found -> {
+            shared.checkNotRestored();
             var old = found.map(state -> Payload.of(state.value())).orElse(Payload.none(""));
             long stored = found.map(KeyValue::version).orElse(0L);
             if (revision != stored + 1 && !continuesOwnWrites(old, revision)) {
@@ -132,7 +135,8 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
             txn = txn.then(Op.delete(tags + oldTag + SEPARATOR + id));
         // The condition of a first write holds again once the key is deleted, so it must not be executed twice.
         if (modRevision > 0) txn = txn.idempotent();
-        return txn.commit().thenApply(done -> {
+        return txn.commit().handle((done, failure) -> {
+            if (failure != null) throw SizeLimits.explain(failure, "the state of " + id, value.length());
             // The key already has this value if the first response was lost.
             if (done.succeeded()
                     || done.getResult(0).first().map(KeyValue::value).equals(Optional.of(value)))

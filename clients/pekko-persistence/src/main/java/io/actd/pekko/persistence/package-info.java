@@ -11,7 +11,8 @@
  * PREFIX journal/ID␀tags/N       the tags of one transaction, named by its last sequence number
  * PREFIX journal-tag/TAG␀ID␀N    the sequence numbers in that transaction that have the tag, and the position of the first
  * PREFIX journal-id/ID           written with the first event
- * PREFIX snapshot/ID␀N           one snapshot
+ * PREFIX snapshot/ID␀N           one snapshot, or the reference to its chunks
+ * PREFIX snapshot-chunk/ID␀N/U/B the part of a large snapshot that begins at byte B; U is random for each save
  * </pre>
  *
  * <p>{@link io.actd.pekko.persistence.ActdProjection} keeps an offset in {@code PREFIX projection/NAME/KEY}.

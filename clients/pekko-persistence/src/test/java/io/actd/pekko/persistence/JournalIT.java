@@ -4,9 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
+import io.actd.client.Keys;
+import io.actd.client.Op;
+import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
@@ -15,6 +19,7 @@ import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotProtocol;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+import org.apache.pekko.serialization.SerializationExtension;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -45,7 +50,7 @@ class JournalIT {
                 }
                 """.formatted(cluster.endpoints());
         return ActorSystem.create(
-                "shop", ConfigFactory.parseString(config + more).withFallback(ConfigFactory.load()));
+                "shop", ConfigFactory.parseString(config + more).resolve().withFallback(ConfigFactory.load()));
     }
 
     @BeforeEach
@@ -172,11 +177,55 @@ class JournalIT {
     }
 
     @Test
-    void oversizedSnapshot_failsAndNamesTheFlag() throws Exception {
-        var ledger = Ledger.of(system, "large");
+    void oversizedEvent_failsAndNamesTheFlag() throws Exception {
         for (int size : new int[] {1_700_000, 3_000_000}) {
-            String rejected = Ledger.ask(ledger, new Ledger.Save("x".repeat(size)));
-            assertTrue(rejected.contains("--max-request-bytes"), rejected);
+            String failure = Ledger.ask(Ledger.of(system, "large"), new Ledger.Write(List.of("x".repeat(size))));
+            assertTrue(failure.contains("--max-request-bytes"), failure);
         }
+    }
+
+    @Test
+    void largeSnapshot_isReplacedAndDeletedWithItsChunks(Store store) throws Exception {
+        var chunks = Op.get(Keys.prefix("pekko/snapshot-chunk/chunked")).countOnly();
+        var state = IntStream.range(0, 300_000).mapToObj(String::valueOf).collect(Collectors.joining());
+        var ledger = Ledger.of(system, "chunked");
+        Ledger.write(ledger, "a");
+        for (int copies : new int[] {2, 1, 0, 1}) {
+            assertEquals("done", Ledger.ask(ledger, new Ledger.Save(state.repeat(copies))));
+            assertTrue(replayed("chunked", Recovery.create()).equals(List.of("snapshot " + state.repeat(copies))));
+            assertEquals(copies == 0 ? 0 : copies + 1, store.get(chunks).count());
+        }
+        Ledger.write(ledger, "b");
+        Ledger.ask(ledger, new Ledger.Save(state));
+        var snapshots = Persistence.get(system).snapshotStoreFor("actd.snapshot", ConfigFactory.empty());
+        Ledger.ask(
+                snapshots,
+                new SnapshotProtocol.DeleteSnapshots(
+                        "chunked", SnapshotSelectionCriteria.create(1, Long.MAX_VALUE - 1)));
+        assertEquals(2, store.get(chunks).count());
+        new EventSourcedCleanup(system)
+                .deleteAll("chunked")
+                .toCompletableFuture()
+                .join();
+        assertEquals(0, store.get(chunks).count());
+    }
+
+    @Test
+    void largeEventsAfterSmallOnes_areReadInBoundedPages(Store store) throws Exception {
+        var ledger = Ledger.of(system, "growing");
+        for (int i = 0; i < 17; i++) Ledger.write(ledger, "x".repeat(i < 7 ? 1 : 500_000));
+        var reader = new EventReader(store.async(), new JournalKeys("pekko/"), SerializationExtension.get(system));
+        long next = 1;
+        for (var range = new EventReader.Range(1, 17); !range.isEmpty(); ) {
+            var page = reader.page("growing", range).toCompletableFuture().join();
+            long bytes = 0;
+            for (var event : page.events()) {
+                assertEquals(next++, event.sequenceNr());
+                bytes += event.payload().toString().length();
+            }
+            assertTrue(bytes <= SizeLimits.MAX_PAGE_BYTES, bytes + " bytes");
+            range = page.rest();
+        }
+        assertEquals(18, next);
     }
 }

@@ -1,0 +1,143 @@
+package io.actd.pekko.persistence;
+
+import io.actd.pekko.persistence.JournalMigration.Plugins;
+import io.actd.pekko.persistence.MigrationActor.Identity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.persistence.Persistence;
+import org.apache.pekko.persistence.SelectedSnapshot;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+import org.apache.pekko.persistence.journal.EventAdapters;
+import org.apache.pekko.persistence.journal.Tagged;
+import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.persistence.query.javadsl.CurrentEventsByPersistenceIdQuery;
+import org.apache.pekko.persistence.query.javadsl.CurrentEventsByTagQuery;
+import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
+import org.apache.pekko.persistence.query.javadsl.ReadJournal;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/** The source or the target of a migration. Its methods block, and are thread-safe. */
+final class MigrationEndpoint {
+    /** Plugins have shorter timeouts of their own. This one ends the wait for a plugin that has not started. */
+    private static final long TIMEOUT_MINUTES = 2;
+
+    private final ActorSystem system;
+    private final Plugins plugins;
+    private final ReadJournal queries;
+    private final EventAdapters adapters;
+    private final boolean isActdJournal;
+    private final boolean isActdSnapshotStore;
+
+    MigrationEndpoint(ActorSystem system, Plugins plugins) {
+        this.system = system;
+        this.plugins = plugins;
+        var config = system.settings().config();
+        this.isActdJournal = config.getString(plugins.journal() + ".class").equals(ActdJournal.class.getName());
+        this.isActdSnapshotStore =
+                config.getString(plugins.snapshotStore() + ".class").equals(ActdSnapshotStore.class.getName());
+        this.queries = PersistenceQuery.get(system).getReadJournalFor(ReadJournal.class, plugins.readJournal());
+        this.adapters = Persistence.get(system).adaptersFor(plugins.journal());
+    }
+
+    private <Q> Q query(Class<Q> type) {
+        if (type.isInstance(queries)) return type.cast(queries);
+        throw new IllegalArgumentException(plugins.readJournal() + " does not implement " + type.getSimpleName());
+    }
+
+    Source<String, NotUsed> ids() {
+        return query(CurrentPersistenceIdsQuery.class).currentPersistenceIds();
+    }
+
+    Source<EventEnvelope, NotUsed> events(String id, long from, long to) {
+        if (from > to) return Source.empty();
+        return query(CurrentEventsByPersistenceIdQuery.class).currentEventsByPersistenceId(id, from, to);
+    }
+
+    Source<EventEnvelope, NotUsed> eventsByTag(String tag) {
+        return query(CurrentEventsByTagQuery.class).currentEventsByTag(tag, Offset.noOffset());
+    }
+
+    long highest(String id) {
+        return run(startingAfter(id, 0), new MigrationActor.Recover()).highest();
+    }
+
+    /** The newest snapshot up to a sequence number, inclusive. */
+    @Nullable
+    SelectedSnapshot snapshot(String id, long to) {
+        if (to < 0) return null;
+        var identity = new Identity(id, plugins.journal(), plugins.snapshotStore(), upTo(to));
+        return run(identity, new MigrationActor.Recover()).snapshot();
+    }
+
+    /** Appends events with consecutive sequence numbers to a journal that ends at {@code highest}. */
+    void append(String id, long highest, List<EventEnvelope> events, LongFunction<Set<String>> tags) {
+        var payloads = new ArrayList<Object>();
+        long previous = highest;
+        for (var event : events) {
+            payloads.add(payload(event, tags.apply(event.sequenceNr()), previous));
+            previous = event.sequenceNr();
+        }
+        long after = isActdJournal ? highest : events.get(0).sequenceNr() - 1;
+        run(startingAfter(id, after), new MigrationActor.Persist(after, payloads));
+    }
+
+    private Object payload(EventEnvelope envelope, Set<String> tags, long previous) {
+        var event = envelope.event();
+        boolean adapterTags = adapters.get(event.getClass()).toJournal(event) instanceof Tagged;
+        var payload = tags.isEmpty() || adapterTags ? event : new Tagged(event, tags);
+        if (!isActdJournal) {
+            if (envelope.getEventMetaData().isPresent()) throw metadataUnsupported();
+            return payload;
+        }
+        var adapter = adapters.get(payload.getClass());
+        return new MigratedEvent(envelope, adapter.toJournal(payload), adapter.manifest(payload), previous);
+    }
+
+    /** An event that has an adapter may lack a serializer of its own. */
+    Object storedForm(Object event) {
+        var adapted = adapters.get(event.getClass()).toJournal(event);
+        return adapted instanceof Tagged tagged ? tagged.payload() : adapted;
+    }
+
+    void deleteEvents(String id, long to) {
+        run(startingAfter(id, 0), new MigrationActor.DeleteEvents(to));
+    }
+
+    void save(String id, SelectedSnapshot snapshot) {
+        if (!isActdSnapshotStore && snapshot.metadata().metadata().isDefined()) throw metadataUnsupported();
+        var state = isActdSnapshotStore ? new ActdSnapshotStore.Migrated(snapshot) : snapshot.snapshot();
+        var identity = new Identity(id, plugins.journal(), plugins.snapshotStore(), SnapshotSelectionCriteria.none());
+        run(identity, new MigrationActor.Save(snapshot.metadata().sequenceNr(), state));
+    }
+
+    private static IllegalStateException metadataUnsupported() {
+        return new IllegalStateException("the metadata of replicated event sourcing can only be copied to actd");
+    }
+
+    private Identity startingAfter(String id, long sequence) {
+        return new Identity(id, plugins.journal(), MigrationActor.STARTING_POINT, upTo(sequence));
+    }
+
+    private static SnapshotSelectionCriteria upTo(long sequence) {
+        return SnapshotSelectionCriteria.create(sequence, Long.MAX_VALUE);
+    }
+
+    private MigrationActor.Recovered run(Identity identity, MigrationActor.Task task) {
+        var result = new CompletableFuture<MigrationActor.Recovered>();
+        var actor = system.actorOf(MigrationActor.props(identity, task, result));
+        try {
+            return result.orTimeout(TIMEOUT_MINUTES, TimeUnit.MINUTES).join();
+        } finally {
+            system.stop(actor);
+        }
+    }
+}

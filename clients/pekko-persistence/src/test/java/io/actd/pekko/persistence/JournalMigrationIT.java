@@ -1,0 +1,214 @@
+package io.actd.pekko.persistence;
+
+import static io.actd.pekko.persistence.EntityMigration.join;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.client.Store;
+import io.actd.junit5.ActdCluster;
+import io.actd.junit5.ActdTest;
+import io.actd.pekko.ActdStore;
+import io.actd.pekko.persistence.JournalMigration.Plugins;
+import io.actd.pekko.persistence.JournalMigration.Progress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.persistence.jdbc.testkit.javadsl.SchemaUtils;
+import org.apache.pekko.persistence.journal.EventAdapter;
+import org.apache.pekko.persistence.journal.EventSeq;
+import org.apache.pekko.persistence.journal.Tagged;
+import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Migrates between actd and pekko-persistence-jdbc on PostgreSQL. */
+@ActdTest
+@Tag("slow")
+class JournalMigrationIT {
+    private static Postgres postgres;
+
+    /** Its entities use the JDBC plugins. */
+    private ActorSystem jdbc;
+
+    private ActorSystem actd;
+
+    /** Stores the events that begin with "adapted" in another form, with a manifest and a tag. */
+    public static final class Adapter implements EventAdapter {
+        @Override
+        public String manifest(Object event) {
+            return event.toString().startsWith("adapted") ? "v2" : "";
+        }
+
+        @Override
+        public Object toJournal(Object event) {
+            return manifest(event).isEmpty() ? event : new Tagged("!" + event, Set.of("sale"));
+        }
+
+        @Override
+        public EventSeq fromJournal(Object event, String manifest) {
+            return EventSeq.single(manifest.equals("v2") ? event.toString().substring(1) : event);
+        }
+    }
+
+    @BeforeAll
+    static void startPostgres(@TempDir Path dir) throws IOException {
+        postgres = new Postgres(dir);
+    }
+
+    @AfterAll
+    static void stopPostgres() {
+        if (postgres != null) postgres.close();
+    }
+
+    @BeforeEach
+    void open(ActdCluster cluster) {
+        var common = """
+                actd.prefix = "%s/"
+                adapters { event-adapters.a = "%s", event-adapter-bindings { "java.lang.String" = a } }
+                actd.journal = ${adapters}
+                """.formatted(UUID.randomUUID(), Adapter.class.getName());
+        actd = JournalIT.start(cluster, common);
+        jdbc = JournalIT.start(cluster, common + """
+                pekko.persistence { journal.plugin = jdbc-journal, snapshot-store.plugin = jdbc-snapshot-store }
+                slick.profile = "slick.jdbc.PostgresProfile$"
+                slick.db { url = "%s", driver = org.postgresql.Driver, numThreads = 2, maxConnections = 2, minConnections = 1 }
+                jdbc-journal = ${adapters} { slick = ${slick} }
+                jdbc-snapshot-store.slick = ${slick}
+                jdbc-read-journal { slick = ${slick}, refresh-interval = 20ms, journal-sequence-retrieval.query-delay = 20ms }
+                """.formatted(postgres.url()));
+        emptyDatabase();
+    }
+
+    /** The rows keep their ascending numbers, on which a running read journal relies. */
+    private void emptyDatabase() {
+        join(SchemaUtils.createIfNotExists(jdbc));
+        join(SchemaUtils.applyScript("TRUNCATE event_journal, event_tag, snapshot", jdbc));
+    }
+
+    @AfterEach
+    void close() {
+        for (var system : List.of(actd, jdbc)) {
+            system.terminate();
+            join(system.getWhenTerminated());
+        }
+    }
+
+    private JournalMigration.Report migrate(Plugins from, Plugins to, String... moreIds) {
+        return new JournalMigration(jdbc, from, to).run(Set.of("sale"), Set.of(moreIds), progress -> {});
+    }
+
+    private static List<String> recovered(ActorSystem system, String id) throws Exception {
+        return Ledger.ask(Ledger.of(system, id), Ledger.Ask.EVENTS);
+    }
+
+    private <T> List<T> sales(Plugins plugins, Function<EventEnvelope, T> property) {
+        return join(new MigrationEndpoint(jdbc, plugins)
+                .eventsByTag("sale")
+                .map(property::apply)
+                .runWith(Sink.seq(), jdbc));
+    }
+
+    @Test
+    void inAndOutAgain_entitiesContinue() throws Exception {
+        var cart = Ledger.of(jdbc, "cart");
+        for (var event : List.of("a", "b")) {
+            Ledger.write(cart, event);
+            Ledger.ask(cart, new Ledger.Save(event));
+        }
+        Ledger.ask(cart, new Ledger.Delete(1));
+        cart.tell(new Ledger.Write(List.of(new Object())), ActorRef.noSender()); // leaves a gap
+        Ledger.ask(cart, new Ledger.Write(List.of(new Tagged("c", Set.of("sale")), "adapted")));
+        var emptied = Ledger.of(jdbc, "emptied");
+        Ledger.write(emptied, "a", "b");
+        Ledger.ask(emptied, new Ledger.Delete(2));
+
+        var report = migrate(Plugins.JDBC, Plugins.ACTD, "emptied");
+        assertEquals(new Progress(2, 2, 3, 2), report.progress());
+        assertEquals(
+                sales(Plugins.ACTD, EventEnvelope::offset).get(1),
+                report.lastOffsets().get("sale"));
+        assertEquals(sales(Plugins.JDBC, EventEnvelope::timestamp), sales(Plugins.ACTD, EventEnvelope::timestamp));
+        assertEquals(
+                new MigrationEndpoint(jdbc, Plugins.JDBC).snapshot("cart", 1),
+                new MigrationEndpoint(jdbc, Plugins.ACTD).snapshot("cart", 1));
+        assertEquals(
+                new Progress(2, 2, 0, 0),
+                migrate(Plugins.JDBC, Plugins.ACTD, "emptied").progress());
+        assertEquals(List.of("snapshot b", "c", "adapted"), recovered(actd, "cart"));
+        assertEquals(List.of(), recovered(actd, "emptied"));
+        assertEquals(6, Ledger.write(Ledger.of(actd, "cart"), "d"));
+
+        emptyDatabase();
+        assertEquals(
+                new Progress(2, 2, 4, 2), migrate(Plugins.ACTD, Plugins.JDBC).progress());
+        assertEquals(List.of(4L, 5L), sales(Plugins.JDBC, EventEnvelope::sequenceNr));
+        assertEquals(List.of("snapshot b", "c", "adapted", "d"), recovered(jdbc, "cart"));
+        assertEquals(3, Ledger.write(Ledger.of(jdbc, "emptied"), "c"));
+        assertEquals(List.of("c"), recovered(jdbc, "emptied"));
+    }
+
+    @Test
+    void interruptedWithinAnEntity_resumes(Store store) throws Exception {
+        var events = IntStream.range(0, 700).mapToObj(i -> "e" + i).toList();
+        Ledger.ask(Ledger.of(jdbc, "long"), new Ledger.Write(events));
+        var prefix = ActdStore.get(actd).prefix();
+        store.setQuota(prefix, 150, 0);
+        assertFails("quota exceeded");
+        int copied = recovered(actd, "long").size();
+        assertTrue(copied > 0);
+        store.setQuota(prefix, 10_000, 0);
+        var reported = new ArrayList<Progress>();
+        new JournalMigration(jdbc, Plugins.JDBC, Plugins.ACTD).run(Set.of(), Set.of(), reported::add);
+        assertEquals(List.of(new Progress(1, 1, 700 - copied, 0)), reported);
+        assertEquals(events, recovered(actd, "long"));
+    }
+
+    @Test
+    void targetDiffers_failsAndKeepsIt() throws Exception {
+        var ledger = Ledger.of(jdbc, "p");
+        Ledger.ask(ledger, new Ledger.Write(List.of(new Tagged("a", Set.of("sale")))));
+        var other = Ledger.of(actd, "p");
+        Ledger.write(other, "a");
+        assertFails("differ in the tag sale");
+        Ledger.ask(ledger, new Ledger.Save("a"));
+        Ledger.ask(other, new Ledger.Save("other"));
+        assertFails("differ at snapshot 1");
+        Ledger.write(ledger, "b", "c");
+        Ledger.write(other, "other");
+        assertFails("cannot migrate p: source and target differ at event 2");
+        assertEquals(List.of("snapshot other", "other"), recovered(actd, "p"));
+    }
+
+    private void assertFails(String text) {
+        var failure = assertThrows(IllegalStateException.class, () -> migrate(Plugins.JDBC, Plugins.ACTD));
+        assertTrue(failure.getMessage().contains(text), failure.getMessage());
+    }
+
+    @Test
+    void oldSnapshotStoreWithEmptyJournal_failsTheRecoveryAndNamesTheMigration() throws Exception {
+        var ledger = Ledger.of(jdbc, "p");
+        Ledger.write(ledger, "a");
+        Ledger.ask(ledger, new Ledger.Save("a"));
+        var mixed = new Plugins("actd.journal", "actd.query", "jdbc-snapshot-store");
+        var entity = new MigrationEndpoint(jdbc, mixed);
+        var failure = assertThrows(CompletionException.class, () -> entity.snapshot("p", 1));
+        assertTrue(failure.getMessage().contains("JournalMigration"), failure.getMessage());
+        assertEquals(new Progress(1, 1, 1, 0), migrate(Plugins.JDBC, mixed).progress());
+        assertEquals("a", entity.snapshot("p", 1).snapshot());
+    }
+}

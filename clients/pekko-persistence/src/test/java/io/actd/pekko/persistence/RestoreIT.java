@@ -1,0 +1,115 @@
+package io.actd.pekko.persistence;
+
+import static io.actd.pekko.persistence.EntityMigration.join;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.ConfigFactory;
+import io.actd.pekko.ActdHealthCheck;
+import io.actd.testkit.ExternalMember;
+import io.actd.testkit.MemberFlags;
+import io.actd.testkit.Polling;
+import io.actd.testkit.Ports;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores a real member under running applications. */
+@Tag("slow")
+class RestoreIT {
+    private final String url = "http://127.0.0.1:" + Ports.free();
+    private final String peerUrl = "http://127.0.0.1:" + Ports.free();
+    private final List<ActorSystem> systems = new ArrayList<>();
+
+    @TempDir
+    Path dir;
+
+    @AfterEach
+    void close() {
+        systems.forEach(ActorSystem::terminate);
+    }
+
+    @Test
+    void restoreWithOrWithoutBump_shutsDownTheApplication() throws Exception {
+        ActorSystem first;
+        ActorRef stale;
+        try (var member = member("original")) {
+            first = application();
+            stale = Ledger.of(first, "p");
+            Ledger.write(stale, "kept");
+            run("../../bin/actdctl", "--endpoints=" + url, "--dial-timeout=30s", "snapshot", "save", dir + "/backup");
+            Ledger.write(stale, "lost");
+            assertTrue(join(new ActdHealthCheck(first).get()));
+        }
+        restore("plain", 0);
+        ActorSystem idle;
+        try (var member = member("plain")) {
+            String failure = Ledger.ask(stale, new Ledger.Save("lost"));
+            assertTrue(failure.contains("restored from a backup"), failure);
+            assertNoticed(first);
+            idle = application();
+            assertEquals(List.of("kept"), Ledger.ask(Ledger.of(idle, "p"), Ledger.Ask.EVENTS));
+            assertTrue(join(new ActdHealthCheck(idle).get()));
+        }
+        restore("bumped", 1_000_000_000);
+        try (var member = member("bumped")) {
+            assertNoticed(idle);
+        }
+    }
+
+    private static void assertNoticed(ActorSystem system) {
+        var reason = Polling.await(
+                "the shutdown", Duration.ofMinutes(1), CoordinatedShutdown.get(system)::getShutdownReason);
+        var overrides = system.settings().config().getConfig("pekko.coordinated-shutdown.reason-overrides");
+        assertEquals(1, overrides.getInt("\"" + reason.getClass().getName() + "\".exit-code"));
+        assertFalse(join(new ActdHealthCheck(system).get()));
+    }
+
+    /** Its actors outlive the shutdown, so that the test can see what they may do during it. */
+    private ActorSystem application() {
+        var system = ActorSystem.create("shop", ConfigFactory.load(ConfigFactory.parseString("""
+                actd.endpoints = "%s"
+                pekko { loglevel = OFF, stdout-loglevel = OFF }
+                pekko.coordinated-shutdown { terminate-actor-system = off, run-by-actor-system-terminate = off }
+                pekko.persistence { journal.plugin = actd.journal, snapshot-store.plugin = actd.snapshot }
+                """.formatted(url))));
+        systems.add(system);
+        return system;
+    }
+
+    private ExternalMember member(String data) {
+        var command = new ArrayList<>(List.of("../../bin/actd"));
+        command.addAll(MemberFlags.arguments(MemberFlags.of("m", dir.resolve(data), url, peerUrl)));
+        return new ExternalMember(command, Map.of(), dir.resolve(data + ".log")).awaitReady();
+    }
+
+    private void restore(String data, long bump) {
+        run(
+                "../../bin/actdutl",
+                "snapshot",
+                "restore",
+                dir + "/backup",
+                "--data-dir=" + dir.resolve(data),
+                "--name=m",
+                "--initial-cluster=m=" + peerUrl,
+                "--initial-advertise-peer-urls=" + peerUrl,
+                "--bump-revision=" + bump,
+                "--mark-compacted=" + (bump > 0));
+    }
+
+    private void run(String... command) {
+        try (var process = new ExternalMember(List.of(command), Map.of(), dir.resolve("tools.log"))) {
+            assertEquals(0, process.awaitExit(), () -> process.log().tail(10));
+        }
+    }
+}
