@@ -250,7 +250,7 @@ class StreamCallsTest {
     @Test
     void rangeStreamWithASortTarget_sortsAcrossChunksUnlessItHasAnOrder() throws Exception { // spec RS-2, RS-9
         for (var put : List.of("c9", "a9", "d2", "b1", "a9", "c4", "a3"))
-            calls.put("sorted/" + put.charAt(0), put.substring(1).repeat(70_000));
+            calls.put("sorted/" + put.charAt(0), put.substring(1).repeat(420_000));
         var orders = Map.of("VERSION", "bdca", "CREATE", "cadb", "MOD", "dbca", "VALUE", "bdac");
         for (var expected : orders.entrySet()) {
             var request = RangeRequest.newBuilder()

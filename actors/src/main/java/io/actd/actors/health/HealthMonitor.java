@@ -53,7 +53,10 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     /** The fractions of its multiples are spread evenly, even over a few samples. */
     private static final double GOLDEN_RATIO = 1.6180339887;
 
-    private static final int MAX_DOUBLINGS = 8;
+    /** A failed handover has delayed the writes too, but must not prevent one for another fault for long. */
+private static final int MAX_COUNTED_FAILURES = 3;
+
+private static final int MAX_DOUBLINGS = 8;
     private static final Duration FORGET_HANDOVERS_AFTER = Duration.ofHours(1);
 
     /** The messages of the monitor. */
@@ -99,6 +102,8 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
 
     /** The target of the last handover, as long as this member still leads; otherwise 0. */
     private long failedTransferee;
+
+private int failedHandovers;
 
     /** Creates the behavior, which must run on {@code actd.health-dispatcher}. */
     public static Behavior<Command> create(Dependencies dependencies) {
@@ -184,6 +189,7 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
             if (failedTransferee != 0) handoverNanos.add(now);
             followedNanos = now;
             failedTransferee = 0;
+failedHandovers = 0;
         }
         var handover = policy.handover(failedTransferee).orElse(null);
         if (handover == null) fastestNanos = now;
@@ -191,6 +197,7 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
             return;
         followedNanos = now;
         failedTransferee = handover.to().id();
+failedHandovers++;
         getContext()
                 .getLog()
                 .atWarn()
@@ -215,8 +222,9 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
 
         boolean hangs =
                 Math.max(delays.stalledNanos(), dependencies.walTimer().runningNanos()) > DEGRADED_AFTER * timeoutNanos;
-        if (hangs || (recent == 0 && failedTransferee == 0)) return timeoutNanos;
-        return (BACKOFF * timeoutNanos) << Math.clamp(recent - 1, 0, MAX_DOUBLINGS);
+        if (failedHandovers == 0 && (hangs || recent == 0)) return timeoutNanos;
+long attempts = hangs ? 1 : Math.max(recent, Math.min(failedHandovers, MAX_COUNTED_FAILURES));
+return (BACKOFF * timeoutNanos) << Math.min(attempts - 1, MAX_DOUBLINGS);
     }
 
     /** The thresholds are further apart for a member that is degraded already, because its clients have added to the load of the others. */

@@ -59,8 +59,10 @@ final class Links {
     /** For how long enough probes have been late. Those behind a single large command leave the samples before the link counts as congested. */
     private long lateIntervals;
 
-    /** For how long any voter has reported a congested link. */
-    private long congestedIntervals;
+    /** Whether any voter reports a congested link that can be compared with the others. */
+private boolean congested;
+
+private long intervalsUntilLargeProbe;
 
     Links(HealthMonitor.Dependencies dependencies) {
         this.member = dependencies.member();
@@ -94,15 +96,15 @@ final class Links {
     }
 
     private int transferMillis(Link from) {
-        return congestedIntervals == 0 ? 0 : Math.min(from.largeProbeMillis, lateMillis);
+        return congested ? Math.min(from.largeProbeMillis, lateMillis) : 0;
     }
 
-    /** A large probe has what the congested link carries in one interval. Returns 0 if there is no such link, or if it carries too much. */
+    /** A large probe has what the congested link carries in one interval. Returns 0 if there is no such link. */
     private int requestedProbeBytes() {
-        double bytes = lateIntervals <= SAMPLES
+        return lateIntervals <= SAMPLES
                 ? 0
-                : Math.max(MIN_PROBE_BYTES, Stats.of(receivedBytes).sum() / lateProbes);
-        return bytes > MAX_PROBE_BYTES ? 0 : (int) bytes;
+                : (int) Math.max(MIN_PROBE_BYTES, Stats.of(receivedBytes).sum() / lateProbes);
+        
     }
 
     /** Sends the probes that are due. Call it after each announcement. */
@@ -113,10 +115,10 @@ final class Links {
         int bytes = voters.values().stream()
                 .mapToInt(link -> link.report.getProbeBytes())
                 .reduce(requestedProbeBytes(), Math::max);
-        if (bytes == 0 && congestedIntervals > 0)
-            links.values().forEach(link -> link.largeProbeMillis = Integer.MAX_VALUE);
-        congestedIntervals = bytes == 0 ? 0 : congestedIntervals + 1;
-        int padding = congestedIntervals % LARGE_PROBE_INTERVAL == 1 ? Math.min(bytes, MAX_PROBE_BYTES) : 0;
+        congested = bytes > 0 && bytes <= MAX_PROBE_BYTES;
+int padding = --intervalsUntilLargeProbe <= 0 && congested ? bytes : 0;
+if (padding > 0) intervalsUntilLargeProbe = LARGE_PROBE_INTERVAL;
+else if (intervalsUntilLargeProbe == 0) links.values().forEach(link -> link.largeProbeMillis = Integer.MAX_VALUE);
         for (long peer : voters.keySet()) {
             if (padding > 0 || status.isLeader() || peer == status.leader())
                 peers.send(new PeerMessage.Probe(member.memberId(), peer, nowNanos, padding));

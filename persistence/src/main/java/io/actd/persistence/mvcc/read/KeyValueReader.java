@@ -104,8 +104,9 @@ public record KeyValueReader(BufferedBackend backend, RecordCache cache, Environ
         }
         if (next.get() < misses.size())
             environment.disk().readInParallel(() -> {
-                for (int at = next.getAndIncrement(); at < misses.size(); at = next.getAndIncrement())
-                    fetchTimed(misses.get(at), readsAround, missing);
+                try { for (int at = next.getAndIncrement(); at < misses.size(); at = next.getAndIncrement())
+                    fetchTimed(misses.get(at), readsAround, missing); } finally { next.set(misses.size()); // after a failure, the other threads stop too
+}
             });
         return !missing.get();
     }
