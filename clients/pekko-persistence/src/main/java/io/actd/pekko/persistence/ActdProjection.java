@@ -1,47 +1,35 @@
 package io.actd.pekko.persistence;
 
+import io.actd.client.AsyncStore;
 import io.actd.client.Keys;
 import io.actd.client.Op;
-import io.actd.client.Result;
-import io.actd.client.WatchOptions;
 import io.actd.pekko.ActdStore;
-import io.actd.pekko.WatchSource;
-import java.util.ArrayList;
-import java.util.ConcurrentModificationException;
-import java.util.List;
+import io.actd.pekko.persistence.ProjectionDefinition.AsyncHandler;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.SupervisorStrategy;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.javadsl.SourceProvider;
-import org.apache.pekko.stream.KillSwitches;
-import org.apache.pekko.stream.javadsl.Keep;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.Source;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a projection that keeps its offset and its results in the store. One transaction writes both, so each envelope
- * takes effect exactly once. The offset is a decimal number in the key {@code PREFIX projection/NAME/KEY}.
+ * Runs and manages projections that keep their offsets in the store, in the keys {@code PREFIX projection/NAME/KEY}.
+ *
+ * <p>For a source of {@code eventsBySlices}, the range of slices replaces the key of the {@code ProjectionId}, as in
+ * {@code slices-0000-0511}. The workers of one name share their progress, so their number can change at any time.
+ *
+ * <p>All methods throw an {@link IllegalArgumentException} if the name of the projection contains a slash.
  *
  * <p>This class requires {@code pekko-projection-core}. It returns a behavior instead of a {@code Projection}, because
  * the methods that run a {@code Projection} are internal to Pekko.
  */
 public final class ActdProjection {
-    /** A transaction may have 128 operations by default, so the envelopes of a full batch can use two keys each. */
-    private static final int MAX_BATCH_SIZE = 50;
-
     /**
      * Updates the results of a projection.
      *
@@ -51,12 +39,11 @@ public final class ActdProjection {
     public interface Handler<E> {
         /**
          * Processes one envelope, on a thread that may block. It can be called several times for the same envelope, so
-         * it must have no effect outside the transaction. If it throws, the projection restarts at this envelope.
+         * it must have no effect outside the transaction. If it throws, its writes for this envelope are discarded, and the
+         * {@link RecoveryStrategy} applies.
          */
         void process(ProjectionTransaction transaction, E envelope);
     }
-
-    private record StreamEnded(@Nullable Throwable failure) {}
 
     private ActdProjection() {}
 
@@ -66,21 +53,96 @@ public final class ActdProjection {
      * {@code pekko.projection.restart-backoff}. If two instances run at the same time, only one of them commits each
      * envelope, and the other one restarts.
      *
-     * @param source its offsets must be of the type {@code Sequence}, like those of {@link ActdReadJournal}
-     * @throws IllegalArgumentException if the name of the projection contains a slash
+     * <p>One transaction writes the results and the offset, so each envelope takes effect exactly once.
+     *
+     * @param source its offsets must be of the type {@code Sequence} or {@link SliceOffset}, like those of {@link ActdReadJournal}
+     * @throws IllegalArgumentException if the source has a range of slices that is not a result of {@code sliceRanges}
      */
     public static <E> Behavior<Void> exactlyOnce(
             ProjectionId id, SourceProvider<Offset, E> source, Handler<E> handler) {
-        checkName(id.name());
-        Behavior<StreamEnded> supervised = Behaviors.setup(context -> Behaviors.supervise(
-                        Behaviors.<StreamEnded>setup(restarted -> run(restarted, id, source, handler)))
-                .onFailure(restartBackoff(context.getSystem())));
-        return supervised.unsafeCast();
+        return exactlyOnce(id, source, handler, ProjectionOptions.defaults());
     }
 
-    /** Reads the offset of the last committed envelope. It is empty if the projection has not committed one. */
+    /** Like {@link #exactlyOnce(ProjectionId, SourceProvider, Handler)}, with a recovery strategy or an observer. */
+    public static <E> Behavior<Void> exactlyOnce(
+            ProjectionId id, SourceProvider<Offset, E> source, Handler<E> handler, ProjectionOptions<E> options) {
+        AsyncHandler<E> async = (transaction, envelope) -> {
+            handler.process(transaction, envelope);
+            return CompletableFuture.completedFuture(Done.getInstance());
+        };
+        return ProjectionWorker.create(new ProjectionDefinition<E>(id, source, () -> async, false, options));
+    }
+
+    /**
+     * Like {@link #exactlyOnce(ProjectionId, SourceProvider, Handler)}, for a handler with effects outside the store. It gets one envelope
+     * at a time. The offset is saved afterwards, at the latest as {@code pekko.projection.at-least-once} specifies. After a crash, or
+     * while two instances run, the envelopes since the saved offset are processed again.
+     *
+     * @param handlers creates a handler at each start and restart; an {@code ActorHandler} is not supported
+     */
+    public static <E> Behavior<Void> atLeastOnce(
+            ProjectionId id,
+            SourceProvider<Offset, E> source,
+            Supplier<? extends org.apache.pekko.projection.javadsl.Handler<E>> handlers) {
+        return atLeastOnce(id, source, handlers, ProjectionOptions.defaults());
+    }
+
+    /** Like {@link #atLeastOnce(ProjectionId, SourceProvider, Supplier)}, with a recovery strategy or an observer. */
+    public static <E> Behavior<Void> atLeastOnce(
+            ProjectionId id,
+            SourceProvider<Offset, E> source,
+            Supplier<? extends org.apache.pekko.projection.javadsl.Handler<E>> handlers,
+            ProjectionOptions<E> options) {
+        return ProjectionWorker.create(
+                new ProjectionDefinition<E>(id, source, () -> new PekkoHandler<E>(handlers.get()), true, options));
+    }
+
+    /**
+     * Reads the offset of the last committed envelope. It is empty if the worker has not committed one.
+     *
+     * @param id for a projection by slices, its key must be like {@code slices-0000-0511}
+     */
     public static CompletionStage<Optional<Offset>> readOffset(ClassicActorSystemProvider system, ProjectionId id) {
-        return ActdStore.get(system).store().async().get(offsetKey(system, id)).thenApply(ProjectionWriter::offset);
+        return store(system)
+                .get(ProjectionKeys.of(system, id.name()).offsetPrefix() + id.key())
+                .thenApply(stored -> stored.map(OffsetStore::parse));
+    }
+
+    /**
+     * Pauses all workers with this name, including those that start later. The stage completes when the request is stored. Each worker
+     * then finishes its current envelope, and reports the pause in its {@link #status}.
+     */
+    public static CompletionStage<Done> pause(ClassicActorSystemProvider system, String name) {
+        return store(system)
+                .put(Op.put(ProjectionKeys.of(system, name).paused(), ""))
+                .thenApply(stored -> Done.getInstance());
+    }
+
+    /** Ends a {@link #pause}, if there is one. */
+    public static CompletionStage<Done> resume(ClassicActorSystemProvider system, String name) {
+        return store(system)
+                .delete(Op.delete(ProjectionKeys.of(system, name).paused()))
+                .thenApply(deleted -> Done.getInstance());
+    }
+
+    /** Reads whether a {@link #pause} is stored. */
+    public static CompletionStage<Boolean> isPaused(ClassicActorSystemProvider system, String name) {
+        return store(system).get(ProjectionKeys.of(system, name).paused()).thenApply(Optional::isPresent);
+    }
+
+    /**
+     * Reads the status of the workers with this name on all nodes, by their keys. A status is up to
+     * {@code actd.projection.status-interval} old. That of a crashed worker remains for {@code actd.session-timeout}.
+     */
+    public static CompletionStage<Map<String, ProjectionStatus>> status(
+            ClassicActorSystemProvider system, String name) {
+        var prefix = ProjectionKeys.of(system, name).statusPrefix();
+        return store(system).getAll(Keys.prefix(prefix)).thenApply(found -> {
+            var workers = new TreeMap<String, ProjectionStatus>();
+            for (var stored : found.keyValues())
+                workers.put(stored.key().toString().substring(prefix.length()), ProjectionStatus.parse(stored));
+            return workers;
+        });
     }
 
     /**
@@ -88,93 +150,33 @@ public final class ActdProjection {
      * then start again at the first envelope.
      *
      * @param results the keys that the handler has written
-     * @throws IllegalArgumentException if the name contains a slash
      */
     public static CompletionStage<Done> reset(ClassicActorSystemProvider system, String name, Keys... results) {
-        var transaction =
-                ActdStore.get(system).store().async().when().then(Op.delete(Keys.prefix(offsetPrefix(system, name))));
+        var transaction = store(system)
+                .when()
+                .then(Op.delete(Keys.prefix(ProjectionKeys.of(system, name).offsetPrefix())));
         for (var keys : results) transaction = transaction.then(Op.delete(keys));
         return transaction.commit().thenApply(deleted -> Done.getInstance());
     }
 
-    private static void checkName(String name) {
-        if (name.contains("/"))
-            throw new IllegalArgumentException("the name of a projection must not contain a slash: " + name);
+    private static AsyncStore store(ClassicActorSystemProvider system) {
+        return ActdStore.get(system).store().async();
     }
 
-    private static String offsetPrefix(ClassicActorSystemProvider system, String name) {
-        checkName(name);
-        return ActdStore.get(system).prefix() + "projection/" + name + "/";
-    }
+    private record PekkoHandler<E>(org.apache.pekko.projection.javadsl.Handler<E> handler) implements AsyncHandler<E> {
+        @Override
+        public CompletionStage<Done> process(ProjectionTransaction transaction, E envelope) throws Exception {
+            return handler.process(envelope);
+        }
 
-    private static String offsetKey(ClassicActorSystemProvider system, ProjectionId id) {
-        return offsetPrefix(system, id.name()) + id.key();
-    }
+        @Override
+        public CompletionStage<Done> start() {
+            return handler.start();
+        }
 
-    private static SupervisorStrategy restartBackoff(ActorSystem<?> system) {
-        var config = system.settings().config().getConfig("pekko.projection.restart-backoff");
-        return SupervisorStrategy.restartWithBackoff(
-                        config.getDuration("min-backoff"),
-                        config.getDuration("max-backoff"),
-                        config.getDouble("random-factor"))
-                .withMaxRestarts(config.getInt("max-restarts"));
-    }
-
-    private static <E> Behavior<StreamEnded> run(
-            ActorContext<StreamEnded> context, ProjectionId id, SourceProvider<Offset, E> source, Handler<E> handler) {
-        var system = context.getSystem();
-        var key = offsetKey(system, id);
-        var running = Source.completionStage(
-                        ActdStore.get(system).store().async().get(Op.get(key)))
-                .flatMapConcat(stored -> commits(system, key, stored, source, handler))
-                .viaMat(KillSwitches.single(), Keep.right())
-                .toMat(Sink.ignore(), Keep.both())
-                .run(system);
-        context.pipeToSelf(running.second(), (done, failure) -> new StreamEnded(failure));
-        return Behaviors.receive(StreamEnded.class)
-                .onAnyMessage(ended -> {
-                    throw new IllegalStateException("the projection " + id.id() + " has stopped", ended.failure());
-                })
-                .onSignal(PostStop.class, signal -> {
-                    running.first().shutdown();
-                    return Behaviors.same();
-                })
-                .build();
-    }
-
-    /** Commits the envelopes after the stored offset. The envelopes that arrive during a commit form the next batch. */
-    private static <E> Source<Done, ?> commits(
-            ActorSystem<?> system,
-            String key,
-            Result.GetResult stored,
-            SourceProvider<Offset, E> source,
-            Handler<E> handler) {
-        var store = ActdStore.get(system).store();
-        var writer = new ProjectionWriter<>(store, key, stored.first(), source::extractOffset, handler);
-        var offset = ProjectionWriter.offset(stored.first());
-        var blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        // Without this watch, an idle projection would notice a reset only when its next envelope arrives.
-        Source<Done, ?> failureOnReset = WatchSource.changes(
-                        store,
-                        Keys.key(key),
-                        WatchOptions.from(stored.revision() + 1).onlyDeletes())
-                .map(deleted -> {
-                    throw new ConcurrentModificationException("the offset in " + key + " was reset");
-                });
-        // A failure would discard the waiting envelopes, so it takes effect after they are committed.
-        var sourceEnd = new AtomicReference<>(Source.<Done>empty());
-        return Source.completionStageSource(source.source(() -> CompletableFuture.completedFuture(offset)))
-                .onErrorComplete(failure -> {
-                    sourceEnd.set(Source.failed(failure));
-                    return true;
-                })
-                .batch(MAX_BATCH_SIZE, first -> new ArrayList<>(List.of(first)), (batch, next) -> {
-                    batch.add(next);
-                    return batch;
-                })
-                .mapAsync(1, batch -> CompletableFuture.runAsync(() -> writer.write(batch), blocking)
-                        .thenApply(written -> Done.getInstance()))
-                .concatLazy(Source.lazySource(sourceEnd::get))
-                .merge(failureOnReset);
+        @Override
+        public CompletionStage<Done> stop() {
+            return handler.stop();
+        }
     }
 }

@@ -8,12 +8,13 @@ import io.actd.client.Keys;
 import io.actd.client.StoreException;
 import io.actd.pekko.ActdStore;
 import io.actd.pekko.persistence.EventReader.Range;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.japi.Pair;
@@ -29,6 +30,10 @@ import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.javadsl.EventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.javadsl.EventsByTagQuery;
 import org.apache.pekko.persistence.query.javadsl.PersistenceIdsQuery;
+import org.apache.pekko.persistence.query.typed.javadsl.CurrentEventsBySliceQuery;
+import org.apache.pekko.persistence.query.typed.javadsl.EventTimestampQuery;
+import org.apache.pekko.persistence.query.typed.javadsl.EventsBySliceQuery;
+import org.apache.pekko.persistence.query.typed.javadsl.LoadEventQuery;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.stream.javadsl.Source;
 import scala.jdk.javaapi.CollectionConverters;
@@ -41,7 +46,8 @@ import scala.jdk.javaapi.CollectionConverters;
  * }</pre>
  *
  * <p>A {@code current…} query returns what was written before its stream started. The others continue with a watch.
- * No query returns deleted events, or depends on history that the store has compacted. A stream fails with a
+ * No query returns events that were deleted before it started, or depends on history that the store has compacted.
+ * A stream fails with a
  * {@link StoreException} if a read fails; restart it from the last offset.
  */
 public final class ActdReadJournal
@@ -50,24 +56,30 @@ public final class ActdReadJournal
                 EventsByPersistenceIdQuery,
                 CurrentEventsByPersistenceIdQuery,
                 EventsByTagQuery,
-                CurrentEventsByTagQuery {
+                CurrentEventsByTagQuery,
+                EventsBySliceQuery,
+                CurrentEventsBySliceQuery,
+                EventTimestampQuery,
+                LoadEventQuery {
     /** The ID of the plugin. */
     public static final String IDENTIFIER = "actd.query";
-
-    private static final int PARALLELISM = 8;
 
     private final JournalKeys keys;
     private final EventReader reader;
     private final KeyFeed feed;
     private final EventAdapters adapters;
+    private final EventLoader loader;
+    private final SliceQueries slices;
 
     ActdReadJournal(ExtendedActorSystem system, String writePlugin) {
         var shared = ActdStore.get(system);
         var store = shared.store().async();
         this.keys = new JournalKeys(shared.prefix());
         this.reader = new EventReader(store, keys, SerializationExtension.get(system));
-        this.feed = new KeyFeed(store);
+        this.feed = new KeyFeed(shared.store());
         this.adapters = Persistence.get(system).adaptersFor(writePlugin);
+        this.loader = new EventLoader(store, keys, SerializationExtension.get(system));
+        this.slices = new SliceQueries(keys, feed, loader, Persistence.get(system), this::adapt);
     }
 
     /** The IDs that have had an event, in the order of their first events. Only {@link EventSourcedCleanup} removes one. */
@@ -147,41 +159,102 @@ public final class ActdReadJournal
     }
 
     private Source<EventEnvelope, NotUsed> tagged(Source<KeyValue, NotUsed> index, String tag, long after) {
-        return index.mapAsync(PARALLELISM, stored -> load(tag, stored, after)).mapConcat(Supplier::get);
+        return loader.load(index.map(stored -> pointer(tag, stored)))
+                .mapConcat(loaded -> taggedEnvelopes(tag, loaded, after));
     }
 
-    /** The supplier throws if the events are unreadable. A failed stage would overtake the events before them. */
-    private CompletionStage<Supplier<List<EventEnvelope>>> load(String tag, KeyValue stored, long after) {
+    private EventLoader.Pointer pointer(String tag, KeyValue stored) {
+        var entry = TagEntry.parse(keys, tag, stored);
+        var events = keys.events(entry.id());
+        long first = entry.sequences().get(0);
+        return first == entry.last()
+                ? new EventLoader.Pointer(stored, entry.id(), Keys.key(events.at(first)), false)
+                : new EventLoader.Pointer(stored, entry.id(), events.between(first, entry.last()), true);
+    }
+
+    private List<EventEnvelope> taggedEnvelopes(String tag, EventLoader.Loaded loaded, long after) {
+        var stored = loaded.pointer().origin();
         var entry = TagEntry.parse(keys, tag, stored);
         long firstOffset = TagOffset.of(stored.modRevision(), entry.position());
         long lastOffset = firstOffset + entry.sequences().size() - 1;
-        if (lastOffset <= after) return completedStage(List::of);
-        // Once the entry is deleted, its sequence numbers may belong to a new entity with the same ID.
-        return reader.events(entry, Keys.key(stored.key()).hasModRevision(stored.modRevision()))
-                .thenApply(events -> {
-                    var envelopes = new ArrayList<EventEnvelope>();
-                    for (var event : events) {
-                        int position = Collections.binarySearch(entry.sequences(), event.sequenceNr());
-                        long offset = firstOffset + position;
-                        if (position >= 0 && offset > after) envelopes.addAll(envelopes(event, offset));
-                    }
-                    return envelopes;
-                })
-                .handle((envelopes, failure) -> () -> {
-                    if (failure == null) return envelopes;
-                    if (failure.getCause() instanceof StoreException unavailable) throw unavailable;
-                    throw new IllegalStateException(
-                            "failed to read the events " + entry.sequences() + " of " + entry.id()
-                                    + "; to skip them, continue after the offset " + lastOffset,
-                            failure.getCause());
-                });
+        var envelopes = new ArrayList<EventEnvelope>();
+        if (lastOffset <= after) return envelopes;
+        try {
+            for (var event : loader.events(loaded)) {
+                int position = Collections.binarySearch(entry.sequences(), event.sequenceNr());
+                long offset = firstOffset + position;
+                if (position >= 0 && offset > after) envelopes.addAll(envelopes(event, offset));
+            }
+        } catch (Exception e) { // Scala also throws checked ones
+            throw new IllegalStateException(
+                    "failed to read the events " + entry.sequences() + " of " + entry.id()
+                            + "; to skip them, continue after the offset " + lastOffset,
+                    e);
+        }
+        return envelopes;
+    }
+
+    /**
+     * The events of an entity type whose slices are between both bounds, inclusive, in the order of their commits.
+     *
+     * @param entityType the part of the persistence IDs before the first {@code |}; empty for IDs without one
+     * @param offset exclusive; a {@link SliceOffset} from any range of slices, or {@link Offset#noOffset} for all events
+     * @throws IllegalArgumentException if the offset is of another class or entity type, or the range is not within 0 to 1023
+     */
+    @Override
+    public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> currentEventsBySlices(
+            String entityType, int minSlice, int maxSlice, Offset offset) {
+        return slices.current(entityType, minSlice, maxSlice, offset);
+    }
+
+    /** {@link #currentEventsBySlices}, followed by new events. */
+    @Override
+    public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> eventsBySlices(
+            String entityType, int minSlice, int maxSlice, Offset offset) {
+        return slices.live(entityType, minSlice, maxSlice, offset);
+    }
+
+    /** The slice of an entity, from 0 to 1023. */
+    @Override
+    public int sliceForPersistenceId(String id) {
+        return slices.persistence().sliceForPersistenceId(id);
+    }
+
+    /**
+     * Divides the slices into equal ranges, whose bounds are inclusive.
+     *
+     * @throws IllegalArgumentException if the number is not a divisor of 1024
+     */
+    @Override
+    public List<Pair<Integer, Integer>> sliceRanges(int numberOfRanges) {
+        return slices.persistence().getSliceRanges(numberOfRanges);
+    }
+
+    /** The time at which an event was written, by its writer's clock; empty if there is no such event. */
+    @Override
+    public CompletionStage<Optional<Instant>> timestampOf(String id, long sequenceNr) {
+        return slices.find(id, sequenceNr)
+                .thenApply(found -> found.map(envelope -> Instant.ofEpochMilli(envelope.timestamp())));
+    }
+
+    /** Reads one event, or its first part if an adapter splits it. The stage fails with {@link NoSuchElementException} if there is none. */
+    @Override
+    public <E> CompletionStage<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> loadEnvelope(
+            String id, long sequenceNr) {
+        return slices.<E>find(id, sequenceNr)
+                .thenApply(found ->
+                        found.orElseThrow(() -> new NoSuchElementException(id + " has no event " + sequenceNr)));
+    }
+
+    private List<Object> adapt(PersistentRepr event) {
+        var adapted = adapters.get(event.payload().getClass()).fromJournal(event.payload(), event.manifest());
+        return CollectionConverters.asJava(adapted.events());
     }
 
     /** If an adapter splits the event, only the last part has its offset, so that a restart skips no part. */
     private List<EventEnvelope> envelopes(PersistentRepr event, long offset) {
-        var adapted = adapters.get(event.payload().getClass()).fromJournal(event.payload(), event.manifest());
         var envelopes = new ArrayList<EventEnvelope>();
-        for (var parts = CollectionConverters.asJava(adapted.events()).iterator(); parts.hasNext(); ) {
+        for (var parts = adapt(event).iterator(); parts.hasNext(); ) {
             var part = parts.next();
             envelopes.add(new EventEnvelope(
                     new Sequence(parts.hasNext() ? offset - 1 : offset),

@@ -6,6 +6,7 @@ import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Result;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /** The keys of the journal and the snapshot store, as listed in the package's documentation. */
 record JournalKeys(String prefix) {
@@ -67,6 +68,20 @@ record JournalKeys(String prefix) {
 
     Numbered events(String id) {
         return new Numbered(journal(id, "event/"));
+    }
+
+    /** A range that includes the events of all entities of a type. IDs without a type can be anywhere in the journal. */
+    Keys entitiesOf(String entityType) {
+        return Keys.prefix(prefix + "journal/" + (entityType.isEmpty() ? "" : entityType + "|"));
+    }
+
+    /** The persistence ID in a key of {@link #entitiesOf}; empty unless the key is that of an atomic write. */
+    Optional<String> idOfWrite(Bytes key) {
+        var name = key.toString();
+        int end = name.lastIndexOf(SEPARATOR);
+        return name.startsWith(SEPARATOR + "event/", end)
+                ? Optional.of(name.substring(prefix.length() + "journal/".length(), end))
+                : Optional.empty();
     }
 
     Numbered tagsOf(String id) {

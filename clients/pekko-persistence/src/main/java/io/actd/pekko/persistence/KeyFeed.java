@@ -1,32 +1,36 @@
 package io.actd.pekko.persistence;
 
-import io.actd.client.AsyncStore;
 import io.actd.client.Change;
+import io.actd.client.CompactedException;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.Result;
-import io.actd.client.StoreException;
-import io.actd.client.WatchListener;
+import io.actd.client.Store;
+import io.actd.client.WatchOptions;
+import io.actd.pekko.WatchSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.Sequence;
-import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
 
 /**
  * Streams the entries of an index in the order of their revisions. It reads the keys rather than their history, so
  * compaction loses no entry. A stream holds the keys after its offset in memory while it sorts them.
  */
-record KeyFeed(AsyncStore store) {
-    private static final int BUFFER_SIZE = 8;
+record KeyFeed(Store store) {
     private static final int PAGE_SIZE = 1000;
+    private static final Comparator<KeyValue> COMMIT_ORDER =
+            Comparator.comparingLong(KeyValue::modRevision).thenComparing(KeyValue::key);
 
     /** The number in an offset; 0 for none. */
     static long value(Offset offset) {
@@ -45,86 +49,81 @@ record KeyFeed(AsyncStore store) {
 
     /** One element: the keys when the stream starts. */
     Source<Result.GetResult, NotUsed> snapshot(Keys keys) {
-        return Source.lazyCompletionStage(() -> store.getAll(keys))
+        return Source.lazyCompletionStage(() -> store.async().getAll(keys))
                 .mapMaterializedValue(ready -> NotUsed.getInstance());
     }
 
     /** The keys that were last written after a revision. Omits a key that is written again while the range is read. */
     Source<KeyValue, NotUsed> current(Keys keys, long revision) {
-        return scan(keys, revision).mapConcat(scanned -> after(scanned, revision));
+        return current(Op.get(keys), writtenAfter(revision));
     }
 
-    /** {@link #current}, followed by all later puts. */
+    /** The wanted keys of a range, ordered by revision and then by key. */
+    Source<KeyValue, NotUsed> current(Op.Get range, Predicate<KeyValue> wanted) {
+        return scan(range, wanted).mapConcat(scanned -> after(scanned, 0));
+    }
+
+    /** {@link #current(Keys, long)}, followed by all later puts. */
     Source<KeyValue, NotUsed> live(Keys keys, long revision) {
-        return scan(keys, revision).flatMapConcat(scanned -> Source.from(after(scanned, revision))
-                .concatLazy(follow(keys, scanned.revision())));
+        return live(Op.get(keys), writtenAfter(revision));
     }
 
     /**
-     * One element: the keys last written after {@code revision}, up to the revision of the first page. Each page is read
+     * {@link #current(Op.Get, Predicate)}, followed by the later puts, which always have their values. If the watch falls
+     * behind a compaction, the range is scanned again. A transaction must write the wanted keys in ascending order.
+     */
+    Source<KeyValue, NotUsed> live(Op.Get range, Predicate<KeyValue> wanted) {
+        return Source.lazySource(() -> {
+                    var unseen = new AtomicReference<>(wanted);
+                    Supplier<Source<KeyValue, NotUsed>> rest =
+                            () -> scanAndWatch(range, Objects.requireNonNull(unseen.get()), wanted)
+                                    .map(last -> {
+                                        unseen.set(wanted.and(next -> COMMIT_ORDER.compare(next, last) > 0));
+                                        return last;
+                                    });
+                    return rest.get().recoverWithRetries(Integer.MAX_VALUE, CompactedException.class, rest::get);
+                })
+                .mapMaterializedValue(ready -> NotUsed.getInstance());
+    }
+
+    private static Predicate<KeyValue> writtenAfter(long revision) {
+        return keyValue -> keyValue.modRevision() > revision;
+    }
+
+    private Source<KeyValue, NotUsed> scanAndWatch(
+            Op.Get range, Predicate<KeyValue> unseen, Predicate<KeyValue> wanted) {
+        return scan(range, unseen).flatMapConcat(scanned -> {
+            var puts = WatchSource.changes(
+                            store,
+                            range.keys(),
+                            WatchOptions.from(scanned.revision() + 1).onlyPuts())
+                    .map(Change::keyValue)
+                    .filter(wanted::test);
+            return Source.from(after(scanned, 0)).concatLazy(Source.lazySource(() -> puts));
+        });
+    }
+
+    /**
+     * One element: the wanted keys that were last written up to the revision of the first page. Each page is read
      * at the latest revision, so a compaction cannot fail the scan.
      */
-    private Source<Result.GetResult, NotUsed> scan(Keys keys, long revision) {
-        return Source.lazyCompletionStage(() -> store.get(Op.get(keys).limit(PAGE_SIZE))
-                        .thenCompose(first -> scan(keys, first, revision, first.revision(), new ArrayList<>())))
+    private Source<Result.GetResult, NotUsed> scan(Op.Get range, Predicate<KeyValue> wanted) {
+        return Source.lazyCompletionStage(() -> store.async()
+                        .get(range.limit(PAGE_SIZE))
+                        .thenCompose(first -> scan(range, first, wanted, first.revision(), new ArrayList<>())))
                 .mapMaterializedValue(ready -> NotUsed.getInstance());
     }
 
     private CompletionStage<Result.GetResult> scan(
-            Keys keys, Result.GetResult page, long after, long upTo, List<KeyValue> found) {
+            Op.Get range, Result.GetResult page, Predicate<KeyValue> wanted, long upTo, List<KeyValue> found) {
         for (var keyValue : page.keyValues()) {
-            if (keyValue.modRevision() > after && keyValue.modRevision() <= upTo) found.add(keyValue);
+            if (keyValue.modRevision() <= upTo && wanted.test(keyValue)) found.add(keyValue);
         }
         if (!page.hasMore()) return CompletableFuture.completedStage(new Result.GetResult(found, found.size(), upTo));
         var last = page.keyValues().get(page.keyValues().size() - 1);
-        return store.get(Op.get(keys.after(last.key())).limit(PAGE_SIZE))
-                .thenCompose(next -> scan(keys, next, after, upTo, found));
-    }
-
-    private Source<KeyValue, NotUsed> follow(Keys keys, long since) {
-        return Source.<KeyValue>queue(BUFFER_SIZE, OverflowStrategy.backpressure())
-                .mapMaterializedValue(queue -> {
-                    store.watch(keys, since + 1, new Listener(queue, since)).whenComplete((watch, failure) -> {
-                        if (failure != null) queue.fail(failure);
-                        else queue.watchCompletion().whenComplete((done, end) -> watch.close());
-                    });
-                    return NotUsed.getInstance();
-                });
-    }
-
-    /** Offers changes to the stream's queue and blocks on backpressure, which a watch listener may do. */
-    private static final class Listener implements WatchListener {
-        private final SourceQueueWithComplete<KeyValue> queue;
-        private long last;
-
-        Listener(SourceQueueWithComplete<KeyValue> queue, long since) {
-            this.queue = queue;
-            this.last = since;
-        }
-
-        @Override
-        public void onChange(Change change) {
-            if (!change.deleted()) offer(change.keyValue());
-        }
-
-        private void offer(KeyValue keyValue) {
-            last = Math.max(last, keyValue.modRevision());
-            queue.offer(keyValue).toCompletableFuture().join();
-        }
-
-        @Override
-        public void onResync(Result.GetResult snapshot) {
-            after(snapshot, last).forEach(this::offer);
-        }
-
-        @Override
-        public void onError(StoreException cause) {
-            queue.fail(cause);
-        }
-
-        @Override
-        public void onClientClosed() {
-            onError(new StoreException("the client is closed", "CANCELLED"));
-        }
+        var rest = Op.get(range.keys().after(last.key())).limit(PAGE_SIZE);
+        return store.async()
+                .get(range.content() == Op.Content.KEYS ? rest.keysOnly() : rest)
+                .thenCompose(next -> scan(range, next, wanted, upTo, found));
     }
 }

@@ -7,6 +7,7 @@ import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.Result;
 import io.actd.client.Store;
+import io.actd.client.StoreException;
 import io.actd.client.Transaction;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,15 +15,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reads and writes of an {@link ActdProjection.Handler}. The writes are committed with the offset, and only if no key
  * has changed since it was read here. Otherwise, the handler is called again with a new transaction.
  *
  * <p>Keys are used as they are, without {@code actd.prefix}. With the store's default limits, one envelope can read 127
- * keys, and write 127 keys of 1.5 MiB in total. An instance is not thread-safe, and is valid only during the handler's call.
+ * keys, and write 127 keys of 1.5 MiB in total. A projection by slices can read 116 keys.
+ * An instance is not thread-safe, and is valid only during the handler's call.
  */
 public final class ProjectionTransaction {
+    /** No further envelope joins a transaction of this size, which leaves room below the store's default limits. */
+    private static final int FULL_KEYS = 100;
+
+    private static final int FULL_BYTES = 1 << 20;
+
     private final Store store;
 
     /** The value of each key that was read or written; empty if the key does not exist. */
@@ -33,6 +41,12 @@ public final class ProjectionTransaction {
     /** The last write of each key, because the store rejects a transaction that writes a key twice. */
     private final Map<String, Op> writes = new LinkedHashMap<>();
 
+    /** The writes for the current envelope. They are not committed if the handler throws. */
+    private final Map<String, Op> staged = new LinkedHashMap<>();
+
+    private long bytes;
+    private @Nullable StoreException readFailure;
+
     ProjectionTransaction(Store store) {
         this.store = store;
     }
@@ -40,16 +54,22 @@ public final class ProjectionTransaction {
     /**
      * Reads a key, and sees the earlier writes of this transaction. The first read of a key blocks until the store responds.
      *
-     * @throws io.actd.client.StoreException if the read fails
+     * @throws StoreException if the read fails
      */
     public Optional<Bytes> get(String key) {
         return values.computeIfAbsent(key, this::read);
     }
 
     private Optional<Bytes> read(String key) {
-        var stored = store.get(key);
-        unchanged.add(Keys.key(key).hasModRevision(ProjectionWriter.modRevision(stored)));
-        return stored.map(KeyValue::value);
+        try {
+            var stored = store.get(key);
+            unchanged.add(Keys.key(key)
+                    .hasModRevision(stored.map(KeyValue::modRevision).orElse(0L)));
+            return stored.map(KeyValue::value);
+        } catch (StoreException e) {
+            readFailure = e;
+            throw e;
+        }
     }
 
     /** Writes a value, encoded as UTF-8. */
@@ -60,13 +80,33 @@ public final class ProjectionTransaction {
     /** Writes a value. */
     public void put(String key, Bytes value) {
         values.put(key, Optional.of(value));
-        writes.put(key, Op.put(Bytes.of(key), value));
+        bytes += value.length();
+        staged.put(key, Op.put(Bytes.of(key), value));
     }
 
     /** Deletes a key, if it exists. */
     public void delete(String key) {
         values.put(key, Optional.empty());
-        writes.put(key, Op.delete(key));
+        staged.put(key, Op.delete(key));
+    }
+
+    /** Keeps the writes for the current envelope. */
+    void accept() {
+        writes.putAll(staged);
+        staged.clear();
+    }
+
+    /** Throws if a read has failed. That is no fault of the envelope, which therefore must not be skipped. */
+    void checkReads() {
+        if (readFailure != null) throw readFailure;
+    }
+
+    boolean isEmpty() {
+        return values.isEmpty();
+    }
+
+    boolean isFull() {
+        return values.size() >= FULL_KEYS || bytes >= FULL_BYTES;
     }
 
     Transaction<Result.TxnResult> build() {

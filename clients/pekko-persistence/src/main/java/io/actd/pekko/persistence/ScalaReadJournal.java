@@ -1,5 +1,6 @@
 package io.actd.pekko.persistence;
 
+import java.time.Instant;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
@@ -9,7 +10,18 @@ import org.apache.pekko.persistence.query.scaladsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.scaladsl.EventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.scaladsl.EventsByTagQuery;
 import org.apache.pekko.persistence.query.scaladsl.PersistenceIdsQuery;
+import org.apache.pekko.persistence.query.typed.scaladsl.CurrentEventsBySliceQuery;
+import org.apache.pekko.persistence.query.typed.scaladsl.EventTimestampQuery;
+import org.apache.pekko.persistence.query.typed.scaladsl.EventsBySliceQuery;
+import org.apache.pekko.persistence.query.typed.scaladsl.LoadEventQuery;
 import org.apache.pekko.stream.scaladsl.Source;
+import scala.Option;
+import scala.collection.immutable.Range;
+import scala.collection.immutable.Seq;
+import scala.concurrent.Future;
+import scala.jdk.javaapi.CollectionConverters;
+import scala.jdk.javaapi.FutureConverters;
+import scala.jdk.javaapi.OptionConverters;
 
 /**
  * {@link ActdReadJournal} for Scala: {@code PersistenceQuery(system).readJournalFor[ScalaReadJournal]("actd.query")}.
@@ -20,7 +32,11 @@ public final class ScalaReadJournal
                 EventsByPersistenceIdQuery,
                 CurrentPersistenceIdsQuery,
                 CurrentEventsByTagQuery,
-                CurrentEventsByPersistenceIdQuery {
+                CurrentEventsByPersistenceIdQuery,
+                EventsBySliceQuery,
+                CurrentEventsBySliceQuery,
+                EventTimestampQuery,
+                LoadEventQuery {
     private final ActdReadJournal journal;
 
     ScalaReadJournal(ActdReadJournal journal) {
@@ -55,5 +71,43 @@ public final class ScalaReadJournal
     @Override
     public Source<EventEnvelope, NotUsed> eventsByTag(String tag, Offset offset) {
         return journal.eventsByTag(tag, offset).asScala();
+    }
+
+    @Override
+    public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> currentEventsBySlices(
+            String entityType, int minSlice, int maxSlice, Offset offset) {
+        return journal.<E>currentEventsBySlices(entityType, minSlice, maxSlice, offset)
+                .asScala();
+    }
+
+    @Override
+    public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> eventsBySlices(
+            String entityType, int minSlice, int maxSlice, Offset offset) {
+        return journal.<E>eventsBySlices(entityType, minSlice, maxSlice, offset).asScala();
+    }
+
+    @Override
+    public int sliceForPersistenceId(String id) {
+        return journal.sliceForPersistenceId(id);
+    }
+
+    @Override
+    public Seq<Range> sliceRanges(int numberOfRanges) {
+        var ranges = journal.sliceRanges(numberOfRanges).stream()
+                .<Range>map(range -> new Range.Inclusive(range.first(), range.second(), 1))
+                .toList();
+        return CollectionConverters.asScala(ranges).toList();
+    }
+
+    @Override
+    public Future<Option<Instant>> timestampOf(String id, long sequenceNr) {
+        return FutureConverters.asScala(
+                journal.timestampOf(id, sequenceNr).thenApply(time -> OptionConverters.toScala(time)));
+    }
+
+    @Override
+    public <E> Future<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> loadEnvelope(
+            String id, long sequenceNr) {
+        return FutureConverters.asScala(journal.<E>loadEnvelope(id, sequenceNr));
     }
 }

@@ -49,7 +49,7 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
         this.shared = ActdStore.get(system);
         shared.shutDownOnRestore();
         this.store = shared.store().async();
-        this.feed = new KeyFeed(store);
+        this.feed = new KeyFeed(shared.store());
         this.serialization = SerializationExtension.get(system);
         this.states = shared.prefix() + "state/";
         this.tags = shared.prefix() + "state-tag/";

@@ -15,7 +15,13 @@
  * PREFIX snapshot-chunk/ID␀N/U/B the part of a large snapshot that begins at byte B; U is random for each save
  * </pre>
  *
- * <p>{@link io.actd.pekko.persistence.ActdProjection} keeps an offset in {@code PREFIX projection/NAME/KEY}.
+ * <p>{@link io.actd.pekko.persistence.ActdProjection} has these keys:
+ *
+ * <pre>
+ * PREFIX projection/NAME/KEY         the offset of a worker; for a query by slices, KEY is like slices-0000-0511
+ * PREFIX projection-status/NAME/KEY  its state and its lag in seconds, and an error on a second line; attached to a lease
+ * PREFIX projection-paused/NAME      exists while the projection is paused
+ * </pre>
  */
 @NullMarked
 package io.actd.pekko.persistence;

@@ -13,27 +13,40 @@ import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
 import io.actd.pekko.persistence.ActdProjection.Handler;
 import io.actd.testkit.Polling;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.Sequence;
+import org.apache.pekko.projection.HandlerRecoveryStrategy;
 import org.apache.pekko.projection.ProjectionId;
+import org.apache.pekko.projection.StatusObserver;
 import org.apache.pekko.projection.eventsourced.EventEnvelope;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
+import org.apache.pekko.projection.javadsl.SourceProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +55,11 @@ import org.junit.jupiter.api.Test;
 @ActdTest
 @Tag("slow")
 class ProjectionIT {
+    static final String SETTINGS = """
+            pekko.projection.restart-backoff { min-backoff = 20ms, max-backoff = 50ms }
+            actd.projection.status-interval = 20ms
+            """;
+
     private static final ProjectionId ID = ProjectionId.of("sales", "all");
     private static final String OFFSET_KEY = "pekko/projection/sales/all";
 
@@ -53,8 +71,7 @@ class ProjectionIT {
     void open(ActdCluster cluster, Store store) {
         this.store = store;
         store.delete(Op.delete(Keys.all()));
-        system =
-                JournalIT.start(cluster, "pekko.projection.restart-backoff { min-backoff = 20ms, max-backoff = 50ms }");
+        system = JournalIT.start(cluster, SETTINGS);
         till = Ledger.of(system, "till");
     }
 
@@ -74,8 +91,15 @@ class ProjectionIT {
     }
 
     private ActorRef start(Handler<EventEnvelope<String>> handler) {
-        var source = EventSourcedProvider.<String>eventsByTag(Adapter.toTyped(system), "actd.query", "sale");
-        return Adapter.toClassic(Adapter.spawnAnonymous(system, ActdProjection.exactlyOnce(ID, source, handler)));
+        return spawn(ActdProjection.exactlyOnce(ID, source(), handler));
+    }
+
+    private SourceProvider<Offset, EventEnvelope<String>> source() {
+        return EventSourcedProvider.eventsByTag(Adapter.toTyped(system), "actd.query", "sale");
+    }
+
+    private ActorRef spawn(Behavior<Void> projection) {
+        return Adapter.toClassic(Adapter.spawnAnonymous(system, projection));
     }
 
     private static void count(ProjectionTransaction transaction, EventEnvelope<String> sale) {
@@ -87,7 +111,7 @@ class ProjectionIT {
         return store.get("sold/" + item).map(KeyValue::asLong).orElse(0L);
     }
 
-    private static void await(String what, BooleanSupplier condition) {
+    static void await(String what, BooleanSupplier condition) {
         Polling.await(what, Duration.ofMinutes(1), () -> Optional.of(true).filter(x -> condition.getAsBoolean()));
     }
 
@@ -252,5 +276,187 @@ class ProjectionIT {
         assertEquals(2, sold("apple"));
         assertTrue(store.get("pekko/projection/sales-2/all").isPresent());
         assertThrows(IllegalArgumentException.class, () -> ActdProjection.reset(system, "sales/all"));
+    }
+
+    private static ProjectionOptions<EventEnvelope<String>> recovering(RecoveryStrategy strategy) {
+        return ProjectionOptions.<EventEnvelope<String>>defaults().withRecoveryStrategy(strategy);
+    }
+
+    private static void countUnlessRotten(ProjectionTransaction transaction, EventEnvelope<String> sale) {
+        count(transaction, sale);
+        if (sale.event().equals("rotten")) throw new IllegalArgumentException("rotten");
+    }
+
+    private Map<String, ProjectionStatus> status() {
+        return ActdProjection.status(system, "sales").toCompletableFuture().join();
+    }
+
+    private void awaitStatus(Predicate<ProjectionStatus> expected) {
+        await("the status", () -> status().values().stream().anyMatch(expected));
+    }
+
+    private long metric(String attribute) throws JMException {
+        var name =
+                new ObjectName("io.actd:type=Projection,system=\"" + system.name() + "\",name=\"sales\",key=\"all\"");
+        return (Long) ManagementFactory.getPlatformMBeanServer().getAttribute(name, attribute);
+    }
+
+    @Test
+    void retryAndSkip_discardsOnlyTheWritesForThatEnvelope() throws Exception {
+        var calls = new CopyOnWriteArrayList<String>();
+        sell("apple", "apple", "rotten", "plum");
+        var options = recovering(RecoveryStrategy.retryAndSkip(2, Duration.ofMillis(1)))
+                .withStatusObserver(new Observer(calls));
+        spawn(ActdProjection.exactlyOnce(ID, source(), ProjectionIT::countUnlessRotten, options));
+        await("the last commit", () -> calls.contains("offset plum"));
+
+        assertEquals(List.of(2L, 0L, 1L), List.of(sold("apple"), sold("rotten"), sold("plum")));
+        assertEquals(3, Collections.frequency(calls, "error rotten"));
+        assertEquals(1, metric("SkippedEnvelopes"));
+    }
+
+    @Test
+    void stopBetweenTheRetriesOfRetryAndSkip_skipsNothing() throws Exception {
+        sell("rotten", "plum");
+        var options = recovering(RecoveryStrategy.retryAndSkip(1, Duration.ofHours(1)));
+        var first = spawn(ActdProjection.exactlyOnce(ID, source(), ProjectionIT::countUnlessRotten, options));
+        awaitStatus(status -> status.state() == ProjectionStatus.State.FAILING
+                && status.error().contains("rotten"));
+        Ledger.stop(system, first);
+        await("the status is deleted", () -> status().isEmpty());
+
+        start(ProjectionIT::count);
+        awaitSold("plum");
+
+        assertEquals(1, sold("rotten"));
+    }
+
+    @Test
+    void atLeastOnceWithRetryAndFail_restartsTheHandlerAtTheEnvelope() throws Exception {
+        var calls = new CopyOnWriteArrayList<String>();
+        var attempts = new AtomicInteger();
+        sell("apple");
+        Supplier<CompletionStage<Done>> result = () -> attempts.incrementAndGet() <= 2
+                ? CompletableFuture.failedStage(new IllegalStateException("no connection"))
+                : CompletableFuture.completedStage(Done.getInstance());
+        var options = recovering(RecoveryStrategy.retryAndFail(1, Duration.ofMillis(1)))
+                .withStatusObserver(new Observer(calls));
+        spawn(ActdProjection.atLeastOnce(ID, source(), () -> new Mailer(calls, result), options));
+        await("the commit", () -> calls.contains("offset apple"));
+
+        assertEquals(
+                "started, open, before apple, error apple, before apple, error apple, close, failed, stopped, "
+                        + "started, open, before apple, after apple, offset apple",
+                String.join(", ", calls));
+        assertTrue(offset().isPresent());
+    }
+
+    @Test
+    void stopWhileTheHandlerHangs_closesItAndSkipsNothing() throws Exception {
+        var calls = new CopyOnWriteArrayList<String>();
+        sell("apple");
+        var options = recovering(RecoveryStrategy.skip()).withStatusObserver(new Observer(calls));
+        var worker = spawn(
+                ActdProjection.atLeastOnce(ID, source(), () -> new Mailer(calls, CompletableFuture::new), options));
+        await("the call", () -> calls.contains("before apple"));
+        Ledger.stop(system, worker);
+        await("the stop", () -> calls.contains("stopped"));
+
+        assertEquals(List.of("started", "open", "before apple", "close", "stopped"), calls);
+        assertEquals(Optional.empty(), offset());
+    }
+
+    @Test
+    void pause_outlastsTheWorkerAndShowsAsLag() throws Exception {
+        var first = start(ProjectionIT::count);
+        sell("apple");
+        awaitSold("apple");
+        ActdProjection.pause(system, "sales").toCompletableFuture().join();
+        awaitStatus(status -> status.state() == ProjectionStatus.State.PAUSED);
+        sell("plum");
+        Ledger.stop(system, first);
+        await("the status is deleted", () -> status().isEmpty());
+        start(ProjectionIT::count);
+
+        awaitStatus(status -> !status.lag().isZero());
+        assertTrue(metric("LagMillis") > 0);
+        assertTrue(
+                ActdProjection.isPaused(system, "sales").toCompletableFuture().join());
+        assertEquals(0, sold("plum"));
+
+        ActdProjection.resume(system, "sales").toCompletableFuture().join();
+        awaitSold("plum");
+        awaitStatus(new ProjectionStatus(ProjectionStatus.State.RUNNING, Duration.ZERO, "")::equals);
+    }
+
+    private static final class Mailer extends org.apache.pekko.projection.javadsl.Handler<EventEnvelope<String>> {
+        private final List<String> calls;
+        private final Supplier<CompletionStage<Done>> result;
+
+        Mailer(List<String> calls, Supplier<CompletionStage<Done>> result) {
+            this.calls = calls;
+            this.result = result;
+        }
+
+        @Override
+        public CompletionStage<Done> process(EventEnvelope<String> sale) {
+            return result.get();
+        }
+
+        @Override
+        public CompletionStage<Done> start() {
+            calls.add("open");
+            return super.start();
+        }
+
+        @Override
+        public CompletionStage<Done> stop() {
+            calls.add("close");
+            return super.stop();
+        }
+    }
+
+    private static final class Observer extends StatusObserver<EventEnvelope<String>> {
+        private final List<String> calls;
+
+        Observer(List<String> calls) {
+            this.calls = calls;
+        }
+
+        @Override
+        public void started(ProjectionId id) {
+            calls.add("started");
+        }
+
+        @Override
+        public void failed(ProjectionId id, Throwable cause) {
+            calls.add("failed");
+        }
+
+        @Override
+        public void stopped(ProjectionId id) {
+            calls.add("stopped");
+        }
+
+        @Override
+        public void beforeProcess(ProjectionId id, EventEnvelope<String> sale) {
+            calls.add("before " + sale.event());
+        }
+
+        @Override
+        public void afterProcess(ProjectionId id, EventEnvelope<String> sale) {
+            calls.add("after " + sale.event());
+        }
+
+        @Override
+        public void offsetProgress(ProjectionId id, EventEnvelope<String> sale) {
+            calls.add("offset " + sale.event());
+        }
+
+        @Override
+        public void error(
+                ProjectionId id, EventEnvelope<String> sale, Throwable cause, HandlerRecoveryStrategy strategy) {
+            calls.add("error " + sale.event());
+        }
     }
 }

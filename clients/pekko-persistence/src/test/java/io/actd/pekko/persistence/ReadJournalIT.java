@@ -39,6 +39,7 @@ import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.query.Sequence;
+import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.apache.pekko.stream.javadsl.Source;
@@ -256,7 +257,7 @@ class ReadJournalIT {
             for (int i = 0; i < puts.length; i++) puts[i] = Op.put(prefix + (10_000 + batch * puts.length + i), "");
             store.when().then(puts).commit();
         }
-        var read = new KeyFeed(store.async())
+        var read = new KeyFeed(store)
                 .current(Keys.prefix(prefix), skipped)
                 .map(keyValue -> keyValue.key().toString())
                 .runWith(Sink.seq(), system)
@@ -420,6 +421,70 @@ class ReadJournalIT {
         assertEquals(
                 List.of(),
                 events(queries.currentEventsByTag("t", parts.getLast().offset())));
+    }
+
+    @Test
+    void sliceOffsetOfAnyEventOrPart_resumesWithTheNextEvenAfterDeletions() {
+        sendConcurrently(ids(20).stream().map(id -> "cart|" + id).toList(), 1);
+        sendConcurrently(List.of("cart", "carts|1"), 1);
+        send(List.of(event("cart|x", 1, "a"), event("cart|x", 2, 7))).join();
+        var all = all(queries.currentEventsBySlices("cart", 0, 1023, Offset.noOffset()));
+        assertEquals(23, all.size());
+        assertEquals(
+                1,
+                all(queries.currentEventsBySlices("", 0, 1023, Offset.noOffset()))
+                        .size());
+        store.compact(store.put("other", ""));
+
+        var serialization = SerializationExtension.get(system);
+        for (int i = 0; i < all.size(); i++) {
+            if (i < 20)
+                new EventSourcedCleanup(system)
+                        .deleteAll(all.get(i).persistenceId())
+                        .toCompletableFuture()
+                        .join();
+            var bytes = serialization.serialize(all.get(i).offset()).get();
+            var offset = serialization.deserialize(bytes, SliceOffset.class).get();
+            assertEquals(all.subList(i + 1, all.size()), all(queries.currentEventsBySlices("cart", 0, 1023, offset)));
+        }
+    }
+
+    @Test
+    void partlyDeletedWrite_sliceQueriesReturnTheRest() throws Exception {
+        var ledger = Ledger.of(system, "cart|1");
+        write(ledger, "a", "b", "c");
+        Ledger.ask(ledger, new Ledger.Delete(1));
+        var scalaDsl = new ScalaReadJournal(queries);
+
+        var rest = all(scalaDsl.<String>currentEventsBySlices("cart", 0, 1023, Offset.noOffset())
+                .asJava());
+        assertEquals(
+                List.of("b", "c"),
+                rest.stream().map(envelope -> envelope.event()).toList());
+        assertEquals(
+                rest.get(0),
+                queries.loadEnvelope("cart|1", 2).toCompletableFuture().join());
+        assertEquals(
+                Optional.empty(),
+                queries.timestampOf("cart|1", 1).toCompletableFuture().join());
+        assertEquals(Persistence.get(system).sliceRanges(4), scalaDsl.sliceRanges(4));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> queries.eventsBySlices("order", 0, 1023, rest.get(0).offset()));
+    }
+
+    @Test
+    void compactionBetweenScanAndWatch_feedReturnsEachKeyOnce() {
+        var prefix = ActdStore.get(system).prefix() + "index/";
+        store.put(prefix + "z", "1");
+        var values = new KeyFeed(store).live(Keys.prefix(prefix), 0).map(stored -> {
+            if (stored.asLong() < 4) {
+                store.put(prefix + stored.asLong(), "" + (stored.asLong() + 1));
+                store.compact(store.put("other", ""));
+            }
+            return stored.asLong();
+        });
+        assertEquals(List.of(1L, 2L, 3L, 4L), all(values.take(4)));
     }
 
     @Test

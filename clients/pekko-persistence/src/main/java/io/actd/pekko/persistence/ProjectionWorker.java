@@ -1,0 +1,180 @@
+package io.actd.pekko.persistence;
+
+import io.actd.client.Keys;
+import io.actd.client.Result;
+import io.actd.client.Store;
+import io.actd.client.WatchOptions;
+import io.actd.pekko.ActdStore;
+import io.actd.pekko.WatchEvent;
+import io.actd.pekko.WatchSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The actors of one worker of a projection. The parent owns the {@link StatusReporter}. Its child runs the stream from the source to an
+ * {@link EnvelopeProcessor}, and restarts from the stored offset after any failure.
+ */
+final class ProjectionWorker<E> {
+    private static final long MAX_WAITING_ENVELOPES = 1000;
+
+    /** This bounds the waiting envelopes in bytes, as in {@link EventLoader}. */
+    private static final long MAX_WAITING_REVISIONS = 50;
+
+    private record StreamEnded(@Nullable Throwable failure) {}
+
+    private final ActorSystem<?> system;
+    private final ProjectionDefinition<E> projection;
+    private final Store store;
+    private final ProjectionKeys keys;
+    private final String worker;
+    private final StatusReporter status;
+
+    static <E> Behavior<Void> create(ProjectionDefinition<E> projection) {
+        ProjectionKeys.checkName(projection.id().name());
+        var worker = projection.worker();
+        return Behaviors.setup(
+                context -> new ProjectionWorker<>(context.getSystem(), projection, worker).parent(context));
+    }
+
+    private ProjectionWorker(ActorSystem<?> system, ProjectionDefinition<E> projection, String worker) {
+        this.system = system;
+        this.projection = projection;
+        this.store = ActdStore.get(system).store();
+        this.keys = ProjectionKeys.of(system, projection.id().name());
+        this.worker = worker;
+        this.status = new StatusReporter(ActdStore.get(system), keys.statusPrefix() + worker);
+    }
+
+    private Behavior<Void> parent(ActorContext<Void> context) {
+        context.watch(context.spawn(
+                Behaviors.supervise(Behaviors.<StreamEnded>setup(this::child)).onFailure(restartBackoff(system)),
+                "stream"));
+        var interval = system.settings().config().getDuration("actd.projection.status-interval");
+        var timer = system.scheduler()
+                .scheduleWithFixedDelay(Duration.ZERO, interval, status::publish, system.executionContext());
+        status.register(system.name(), keys.name(), worker);
+        return Behaviors.receive(Void.class)
+                .onSignal(Terminated.class, outOfRestarts -> Behaviors.stopped())
+                .onSignal(PostStop.class, signal -> {
+                    timer.cancel();
+                    status.close();
+                    return Behaviors.same();
+                })
+                .build();
+    }
+
+    private static SupervisorStrategy restartBackoff(ActorSystem<?> system) {
+        var config = system.settings().config().getConfig("pekko.projection.restart-backoff");
+        return SupervisorStrategy.restartWithBackoff(
+                        config.getDuration("min-backoff"),
+                        config.getDuration("max-backoff"),
+                        config.getDouble("random-factor"))
+                .withMaxRestarts(config.getInt("max-restarts"));
+    }
+
+    private Behavior<StreamEnded> child(ActorContext<StreamEnded> context) {
+        var processor = new EnvelopeProcessor<>(system, projection, status);
+        var offsets = processor.start().thenCompose(started -> store.async().getAll(Keys.prefix(keys.offsetPrefix())));
+        var running = Source.completionStage(offsets)
+                .flatMapConcat(stored -> commits(stored, processor).merge(failureOnReset(stored.revision())))
+                .merge(pauses(processor))
+                .viaMat(KillSwitches.single(), Keep.right())
+                .toMat(Sink.ignore(), Keep.both())
+                .run(system);
+        var ended = running.second()
+                .handle((done, failure) -> new StreamEnded(failure == null ? null : EnvelopeProcessor.unwrap(failure)))
+                .thenCompose(end -> processor.stop(end.failure()).handle((done, failure) -> end));
+        context.pipeToSelf(ended, (end, failure) -> failure == null ? end : new StreamEnded(failure));
+        return Behaviors.receive(StreamEnded.class)
+                .onAnyMessage(end -> {
+                    throw new IllegalStateException(
+                            "the projection " + projection.id().id() + " has stopped", end.failure());
+                })
+                .onSignal(PostStop.class, signal -> {
+                    processor.stop(null);
+                    running.first().shutdown();
+                    return Behaviors.same();
+                })
+                .build();
+    }
+
+    private Source<Done, ?> pauses(EnvelopeProcessor<E> processor) {
+        return WatchSource.events(store, Keys.key(keys.paused())).map(event -> {
+            if (event instanceof WatchEvent.Snapshot snapshot)
+                processor.onPaused(!snapshot.keyValues().isEmpty());
+            if (event instanceof WatchEvent.Changed changed)
+                processor.onPaused(!changed.changes().get(0).deleted());
+            return Done.getInstance();
+        });
+    }
+
+    /** Without this watch, an idle projection would notice a reset only when its next envelope arrives. */
+    private Source<Done, ?> failureOnReset(long revision) {
+        var offsets = SliceRange.of(projection.source()).isPresent()
+                ? Keys.prefix(keys.offsetPrefix())
+                : Keys.key(keys.offsetPrefix() + worker);
+        return WatchSource.changes(
+                        store, offsets, WatchOptions.from(revision + 1).onlyDeletes())
+                .map(deleted -> {
+                    throw new ConcurrentModificationException(
+                            "the offset in " + deleted.keyValue().key() + " was reset");
+                });
+    }
+
+    /** Commits the envelopes after the stored offset. The envelopes that arrive during a commit form the next batch. */
+    private Source<Done, ?> commits(Result.GetResult stored, EnvelopeProcessor<E> processor) {
+        var source = projection.source();
+        var offsets = new OffsetStore(system, keys.offsetPrefix(), worker, SliceRange.of(source), stored);
+        var lastRevision = new AtomicLong();
+        // A failure would discard the waiting envelopes, so it takes effect after they are committed.
+        var sourceEnd = new AtomicReference<>(Source.<Done>empty());
+        return Source.completionStageSource(source.source(() -> CompletableFuture.completedFuture(offsets.start())))
+                // Unlike filter, mapConcat holds no envelope back that a failure of the source would discard.
+                .mapConcat(
+                        envelope -> offsets.isNew(source.extractOffset(envelope)) ? List.<E>of(envelope) : List.<E>of())
+                .map(envelope -> Pair.create(envelope, weight(source.extractOffset(envelope), lastRevision)))
+                .onErrorComplete(failure -> {
+                    sourceEnd.set(Source.failed(failure));
+                    return true;
+                })
+                .batchWeighted(
+                        MAX_WAITING_ENVELOPES,
+                        Pair::second,
+                        first -> new ArrayList<E>(List.of(first.first())),
+                        (batch, next) -> {
+                            batch.add(next.first());
+                            return batch;
+                        })
+                .mapAsync(1, batch -> processor.process(batch, offsets))
+                .concatLazy(Source.lazySource(sourceEnd::get));
+    }
+
+    /** An offset that has no revision, such as a sequence number, counts like a new revision. */
+    private static long weight(Offset offset, AtomicLong lastRevision) {
+        long revision =
+                offset instanceof SliceOffset slice ? slice.revision() : TagOffset.revision(KeyFeed.value(offset));
+        return lastRevision.getAndSet(revision) == revision && revision > 0
+                ? 1
+                : MAX_WAITING_ENVELOPES / MAX_WAITING_REVISIONS;
+    }
+}

@@ -1,0 +1,135 @@
+package io.actd.pekko.persistence;
+
+import io.actd.client.Op;
+import io.actd.client.Session;
+import io.actd.pekko.ActdStore;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes the status of a worker through JMX, and in a key that ends with the worker's session. It outlives the worker's restarts.
+ * An unchanged status is not written again, so an idle projection creates no revisions. Thread-safe.
+ */
+final class StatusReporter implements ProjectionMXBean {
+    /** A worker that catches up also waits for its source, so it counts as idle only after this time. */
+    private static final long IDLE_MILLIS = 2000;
+
+    private static final int MAX_ERROR_CHARS = 500;
+    private static final Logger LOG = LoggerFactory.getLogger(ActdProjection.class);
+
+    private final ActdStore shared;
+    private final String key;
+
+    // This field and all below are guarded by this.
+    private @Nullable ObjectName registered;
+    private CompletableFuture<Optional<Published>> published = CompletableFuture.completedFuture(Optional.empty());
+    private boolean closed;
+    private boolean paused;
+    private boolean busy;
+    private String error = "";
+    private long skipped;
+
+    /** When the current or last envelope was created, in epoch milliseconds; 0 if that is unknown. */
+    private long createdMillis;
+
+    /** When the worker ran out of envelopes, in epoch milliseconds; 0 while it has some. */
+    private long drainedMillis;
+
+    /** @param status empty if the write has failed */
+    private record Published(Session session, String status) {}
+
+    StatusReporter(ActdStore shared, String key) {
+        this.shared = shared;
+        this.key = key;
+    }
+
+    synchronized void register(String system, String name, String worker) {
+        try {
+            var objectName = new ObjectName("io.actd:type=Projection,system=" + ObjectName.quote(system) + ",name="
+                    + ObjectName.quote(name) + ",key=" + ObjectName.quote(worker));
+            ManagementFactory.getPlatformMBeanServer().registerMBean(this, objectName);
+            registered = objectName;
+        } catch (JMException e) {
+            LOG.warn("failed to register the metrics for {}: {}", key, e.toString());
+        }
+    }
+
+    synchronized void onEnvelope(long creationMillis) {
+        createdMillis = creationMillis;
+        drainedMillis = 0;
+    }
+
+    synchronized void onDrained() {
+        drainedMillis = System.currentTimeMillis();
+    }
+
+    synchronized void onPaused(boolean isPaused) {
+        paused = isPaused;
+    }
+
+    synchronized void onBusy(boolean isBusy) {
+        busy = isBusy;
+    }
+
+    synchronized void onFailure(Throwable failure) {
+        var text = failure + (failure.getCause() == null ? "" : ": " + failure.getCause());
+        error = text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS));
+    }
+
+    synchronized void onRecovered() {
+        error = "";
+    }
+
+    synchronized void onSkipped() {
+        skipped++;
+    }
+
+    @Override
+    public synchronized long getLagMillis() {
+        long now = System.currentTimeMillis();
+        if (createdMillis <= 0 || (drainedMillis != 0 && now - drainedMillis > IDLE_MILLIS)) return 0;
+        return Math.max(0, (drainedMillis == 0 ? now : drainedMillis) - createdMillis);
+    }
+
+    @Override
+    public synchronized ProjectionStatus.State getState() {
+        if (paused && !busy) return ProjectionStatus.State.PAUSED;
+        return error.isEmpty() ? ProjectionStatus.State.RUNNING : ProjectionStatus.State.FAILING;
+    }
+
+    @Override
+    public synchronized long getSkippedEnvelopes() {
+        return skipped;
+    }
+
+    /** Starts to write the status if it has changed or its session is lost. After a failure, the next call tries again. */
+    synchronized void publish() {
+        if (closed || !published.isDone()) return;
+        var status = new ProjectionStatus(getState(), Duration.ofMillis(getLagMillis()), error).format();
+        var last = published.join().filter(previous -> previous.session.isAlive());
+        if (last.isPresent() && last.get().status.equals(status)) return;
+        var store = shared.store().async();
+        var session = last.map(previous -> CompletableFuture.completedStage(previous.session))
+                .orElseGet(() -> store.session(shared.sessionTimeout()));
+        published = session.thenCompose(
+                        open -> store.put(Op.put(key, status).withSession(open)).handle((done, failure) -> {
+                            if (failure != null) LOG.warn("failed to write {}: {}", key, failure.toString());
+                            return Optional.of(new Published(open, failure == null ? status : ""));
+                        }))
+                .exceptionally(noSession -> Optional.empty())
+                .toCompletableFuture();
+    }
+
+    synchronized void close() throws JMException {
+        closed = true;
+        published.thenAccept(last -> last.ifPresent(previous -> previous.session.revoke()));
+        if (registered != null) ManagementFactory.getPlatformMBeanServer().unregisterMBean(registered);
+    }
+}
