@@ -296,6 +296,10 @@ class ConsoleIT extends ConsoleTestBase {
         var ids = new TreeMap<String, String>();
         for (int i = 100; i < 125; i++) ids.put("/apps/shop-journal-id/Order|" + i, "");
         putAll(ids);
+        put("/apps/shop-projection/mail/all", "7000000");
+        put("/apps/shop-projection/sales/slices-0000-1023", "7:1:Cart|42");
+        put("/apps/shop-projection-status/sales/slices-0000-0511", "RUNNING 0");
+        put("/apps/shop-projection-status/sales/slices-0512-1023", "FAILING 42\njava.io.IOException: no connection");
 
         open("pekko");
         browser.click("#applications a", "/apps/shop-");
@@ -303,6 +307,9 @@ class ConsoleIT extends ConsoleTestBase {
         browser.sees("#nodes tr", "pekko://shop@127.0.0.1:", " shop ");
         browser.sees("#pekko-leases tr", "shop-singleton-billing shop@127.0.0.1:7355");
         browser.sees("#entities tr", "Cart|42 34");
+        browser.sees("#projections tr", "sales slices-0512-1023", "Failing", "no connection", "42 s");
+        browser.sees("#projections tr", "mail all No worker reports");
+        assertEquals(3, browser.texts("#projections td.number").size());
         checkLayout("pekko");
         browser.click("#entities button", "Next");
         browser.sees("#entities tr", "Order|124");

@@ -3,9 +3,9 @@
 import { html } from './lib/preact.js';
 import { call, isDenied, mayRead, nextPage, read, readPage, readablePrefixes, readableRanges } from './api.js';
 import { fromBase64, keyRange, parseKey, prefixRange, showKey } from './bytes.js';
-import { Card, Empty, Loaded, PERIODIC, PageHeader, Paged, SearchField, Table, go, link, useQuery } from './components.js';
+import { Card, Empty, Loaded, PERIODIC, PageHeader, Paged, PagedArray, SearchField, Table, go, link, useQuery } from './components.js';
 import { Entity, looksLikeState, readSequenceNr } from './entity.js';
-import { count } from './format.js';
+import { count, duration } from './format.js';
 import { LeaseLink } from './leases.js';
 
 const DEFAULT_PREFIX = 'pekko/';
@@ -14,6 +14,8 @@ const MAX_FOLDERS = 100;
 const MAX_CHILDREN = 200;
 const PARALLEL_CALLS = 4;
 const MAX_OWNER_BYTES = 256;
+const MAX_WORKERS = 2048;
+const MAX_STATUS_BYTES = 2048;
 const UUID = '[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$';
 
 const endsWithSequenceNr = ({ key }) => /\0[0-9a-f]{16}$/.test(key);
@@ -91,7 +93,8 @@ function Applications({ chosen, search }) {
 const Application = ({ prefix, search }) => html`
   ${!search && html`
     <${Section} id="nodes" title="Nodes" folder="${prefix}cluster/" view=${Nodes} />
-    <${Section} id="pekko-leases" title="Leases" folder="${prefix}lease/" view=${Leases} />`}
+    <${Section} id="pekko-leases" title="Leases" folder="${prefix}lease/" view=${Leases} />
+    <${Section} id="projections" title="Projections" folder="${prefix}projection-status/" view=${Projections} prefix=${prefix} />`}
   <div class="columns" key=${search}>
     <${Section} id="entities" title="Event-sourced entities" folder="${prefix}journal-id/" view=${Entities} prefix=${prefix} search=${search} />
     <${Section} id="states" title="Durable states" folder="${prefix}state/" view=${States} prefix=${prefix} search=${search} />
@@ -124,6 +127,50 @@ const Leases = ({ folder }) => html`
         <${Session} kv=${kv} />
       </tr>`)}
     <//>`}<//>`;
+
+/** Returns { workers, more } for the keys NAME/KEY of a folder. A worker has `min` and `max` if its key is a range of slices. */
+async function readWorkers(folder, options) {
+  const { items, next } = await readPage(readableRanges(folder), undefined, MAX_WORKERS, options);
+  const workers = items.map(({ key: id, value }) => {
+    const [, name, key] = id.slice(folder.length).match(/^([^/]*)\/?([^]*)$/);
+    const [, min, max] = key.match(/^slices-(\d{4})-(\d{4})$/)?.map(Number) ?? [];
+    return { name, key, min, max, value };
+  });
+  return { workers, more: Boolean(next) };
+}
+
+/** Whether running workers process all events of an offset. The offsets of earlier ranges of slices remain after a rescaling. */
+function isCovered(offset, running) {
+  const peers = running.filter(({ name }) => name === offset.name);
+  if (offset.min === undefined) return peers.some(({ key }) => key === offset.key);
+  return peers.reduce((next, { min, max }) => (min <= next && max >= next ? max + 1 : next), offset.min) > offset.max;
+}
+
+/** Returns the offsets that no worker continues, and then the running workers. */
+async function readProjections(prefix) {
+  const [running, offsets] = await Promise.all([readWorkers(`${prefix}projection-status/`, {}), readWorkers(`${prefix}projection/`)]);
+  const stopped = running.more ? [] : offsets.workers.filter(offset => !isCovered(offset, running.workers));
+  return { workers: [...stopped, ...running.workers], more: running.more || offsets.more };
+}
+
+function Projections({ prefix }) {
+  const query = useQuery(() => readProjections(prefix), [], PERIODIC);
+  return html`<${Loaded} query=${query}>${({ workers, more }) => !workers.length ? none('There are none.') : html`
+    <${PagedArray} items=${workers} pageSize=${PAGE_SIZE}>${page => html`<${Table} columns=${['Name', 'Key', 'State', '#Lag']}>
+      ${page.map(worker => html`<${ProjectionRow} key="${worker.name}/${worker.key}" worker=${worker} />`)}
+    <//>`}<//>
+    ${more && none(`Only the first ${count(MAX_WORKERS)} workers were read.`)}`}<//>`;
+}
+
+function ProjectionRow({ worker: { name, key, value = '' } }) {
+  const [, state, lag, error] = value.slice(0, MAX_STATUS_BYTES).match(/^([A-Z]+) (\d+)\n?([^]*)$/) ?? [];
+  return html`<tr>
+    <td class="mono">${showKey(name)}</td>
+    <td class="mono">${showKey(key)}</td>
+    <td>${state ? state[0] + state.slice(1).toLowerCase() : 'No worker reports'} ${error && html`<div class="mono muted">${showKey(error)}</div>`}</td>
+    <td class="number">${state ? duration(Number(lag)) : '–'}</td>
+  </tr>`;
+}
 
 const Session = ({ kv }) => html`
   <td class="nowrap">${kv.lease && html`<${LeaseLink} id=${kv.lease} />`}</td>
