@@ -58,6 +58,7 @@ final class EnvelopeProcessor<E> {
     private int failures;
 
     private int conflicts;
+    private final ResultCache cache = new ResultCache();
 
     /** How many envelopes a step has committed, and how long the next step must wait. */
     private record Step(int committed, Duration delay) {}
@@ -136,7 +137,7 @@ final class EnvelopeProcessor<E> {
     private synchronized Step step(List<E> envelopes, OffsetStore offsets) {
         status.onBusy(true);
         try {
-            var transaction = new ProjectionTransaction(store);
+            var transaction = new ProjectionTransaction(store, cache);
             long startNanos = System.nanoTime();
             int handled = 0;
             Throwable failure = null;
@@ -146,16 +147,15 @@ final class EnvelopeProcessor<E> {
                 handled++;
                 if (transaction.isFull() || System.nanoTime() - startNanos > maxStepDuration.toNanos()) break;
             }
-            if (handled > 0 && !commit(transaction, envelopes.subList(0, handled), offsets))
-                return new Step(0, Duration.ZERO);
+            if (handled > 0 && !commit(transaction, envelopes.subList(0, handled), offsets)) return onConflict(handled);
             // The stop may have caused the failure, so the next start gets the envelope again.
             if (failure == null || stopped.isDone()) return new Step(handled, Duration.ZERO);
             transaction.checkReads();
-            var recovered = recover(
-                    handled == 0 ? transaction : new ProjectionTransaction(store),
-                    envelopes.get(handled),
-                    failure,
-                    offsets);
+            // A failure counts only if the handler has read current values. A commit has checked that already.
+            if (handled == 0
+                    && !transaction.isEmpty()
+                    && !transaction.complete(transaction.build().commit())) return onConflict(1);
+            var recovered = recover(envelopes.get(handled), failure, offsets);
             return new Step(handled + recovered.committed, recovered.delay);
         } finally {
             status.onBusy(false);
@@ -182,8 +182,7 @@ final class EnvelopeProcessor<E> {
         return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
-    /** @param reads has no writes; the envelope is skipped only if the keys that it has read are unchanged */
-    private Step recover(ProjectionTransaction reads, E envelope, Throwable failure, OffsetStore offsets) {
+    private Step recover(E envelope, Throwable failure, OffsetStore offsets) {
         status.onFailure(failure);
         options.observe(observer -> observer.error(id, envelope, failure, recovery.toPekko()));
         failures++;
@@ -193,7 +192,7 @@ final class EnvelopeProcessor<E> {
         }
         if (!recovery.skips())
             throw new IllegalStateException("failed to process " + describe(envelope, offsets), failure);
-        if (!commit(reads, List.of(envelope), offsets)) return new Step(0, Duration.ZERO);
+        if (!commit(new ProjectionTransaction(store, cache), List.of(envelope), offsets)) return onConflict(1);
         LOG.warn("skipped {}", describe(envelope, offsets), failure);
         status.onSkipped();
         return new Step(1, Duration.ZERO);
@@ -202,19 +201,14 @@ final class EnvelopeProcessor<E> {
     /** Returns false if nothing was written, and the envelopes must be handled again. */
     private boolean commit(ProjectionTransaction transaction, List<E> envelopes, OffsetStore offsets) {
         var last = envelopes.get(envelopes.size() - 1);
-        boolean committed = false;
         try {
-            committed = offsets.commit(transaction.build(), projection.source().extractOffset(last));
+            if (!transaction.complete(
+                    offsets.commit(transaction.build(), projection.source().extractOffset(last)))) return false;
         } catch (StoreUnavailableException | OutcomeUnknownException e) {
             throw e; // a smaller transaction would not help
         } catch (StoreException e) {
             if (envelopes.size() == 1 || transaction.isEmpty())
                 throw new IllegalStateException("failed to commit " + describe(last, offsets), e);
-        }
-        if (!committed) {
-            if (++conflicts > MAX_CONFLICTS)
-                throw new IllegalStateException("other clients keep changing the keys that the handler reads");
-            stepEnvelopes = Math.max(1, envelopes.size() / 2);
             return false;
         }
         stepEnvelopes = (int) Math.min(maxStepEnvelopes, 2L * stepEnvelopes);
@@ -223,6 +217,13 @@ final class EnvelopeProcessor<E> {
         status.onRecovered();
         options.observe(observer -> observer.offsetProgress(id, last));
         return true;
+    }
+
+    private Step onConflict(int envelopes) {
+        if (++conflicts > MAX_CONFLICTS)
+            throw new IllegalStateException("other clients keep changing the keys that the handler reads");
+        stepEnvelopes = Math.max(1, envelopes / 2);
+        return new Step(0, Duration.ZERO);
     }
 
     private String describe(E envelope, OffsetStore offsets) {

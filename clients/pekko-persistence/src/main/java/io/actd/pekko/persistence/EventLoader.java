@@ -29,8 +29,8 @@ record EventLoader(AsyncStore store, JournalKeys keys, Serialization serializati
     /** With the store's default limits, a response has at most 12 MiB of events. */
     private static final int MAX_REVISIONS = 8;
 
-    /** A pointer takes up to two operations. */
-    private static final int MAX_POINTERS = EventBatch.MAX_OPS / 2;
+    /** The store serves one read while the events of the other are deserialized. */
+    private static final int PARALLEL_READS = 2;
 
     private static final long MAX_WAITING_BYTES = 1 << 20;
     private static final long POINTER_BYTES = 1 << 10;
@@ -43,6 +43,10 @@ record EventLoader(AsyncStore store, JournalKeys keys, Serialization serializati
      * @param mayBePartlyDeleted false if only the last event of a write is needed, which is deleted together with the key
      */
     record Pointer(KeyValue origin, String id, Keys writes, boolean mayBePartlyDeleted) {
+        private int ops() {
+            return mayBePartlyDeleted ? 2 : 1;
+        }
+
         /** Whether the origin is the atomic write itself, with its value. */
         private boolean isLoaded() {
             return origin.value().length() > 0 && origin.key().equals(writes.from());
@@ -63,7 +67,7 @@ record EventLoader(AsyncStore store, JournalKeys keys, Serialization serializati
                             return waiting;
                         })
                 .mapConcat(EventLoader::split)
-                .mapAsync(1, this::read)
+                .mapAsync(PARALLEL_READS, this::read)
                 .mapConcat(loaded -> loaded);
     }
 
@@ -72,12 +76,15 @@ record EventLoader(AsyncStore store, JournalKeys keys, Serialization serializati
         var reads = new ArrayList<List<Pointer>>();
         int start = 0;
         int revisions = 1;
+        int ops = pointers.get(0).ops();
         for (int i = 1; i < pointers.size(); i++) {
             if (pointers.get(i).origin.modRevision()
                     != pointers.get(i - 1).origin.modRevision()) revisions++;
-            if (revisions > MAX_REVISIONS || i - start == MAX_POINTERS) {
+            ops += pointers.get(i).ops();
+            if (revisions > MAX_REVISIONS || ops > EventBatch.MAX_OPS) {
                 reads.add(pointers.subList(start, i));
                 start = i;
+                ops = pointers.get(i).ops();
                 revisions = 1;
             }
         }

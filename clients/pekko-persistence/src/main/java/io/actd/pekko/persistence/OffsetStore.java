@@ -117,11 +117,11 @@ final class OffsetStore {
     }
 
     /**
-     * Commits a transaction together with an offset. Returns false if one of the transaction's own conditions has failed.
+     * Commits a transaction together with an offset. The result tells whether the transaction's own conditions held.
      *
      * @throws ConcurrentModificationException if this worker is fenced
      */
-    boolean commit(Transaction<Result.TxnResult> transaction, Offset offset) {
+    Result.TxnResult commit(Transaction<Result.TxnResult> transaction, Offset offset) {
         var fence = Stream.concat(
                         Stream.of(unchanged), overlapping.stream().map(keys -> keys.isOlderThan(revision + 1)))
                 .toArray(Condition[]::new);
@@ -133,6 +133,6 @@ final class OffsetStore {
             throw new ConcurrentModificationException(
                     "another instance or an operator has changed the offset for " + key);
         }
-        return result.succeeded();
+        return result;
     }
 }

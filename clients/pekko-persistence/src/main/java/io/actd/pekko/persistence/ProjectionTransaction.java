@@ -9,10 +9,8 @@ import io.actd.client.Result;
 import io.actd.client.Store;
 import io.actd.client.StoreException;
 import io.actd.client.Transaction;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +30,12 @@ public final class ProjectionTransaction {
     private static final int FULL_BYTES = 1 << 20;
 
     private final Store store;
+    private final ResultCache cache;
 
     /** The value of each key that was read or written; empty if the key does not exist. */
     private final Map<String, Optional<Bytes>> values = new HashMap<>();
 
-    private final List<Condition> unchanged = new ArrayList<>();
+    private final Map<String, ResultCache.Value> reads = new LinkedHashMap<>();
 
     /** The last write of each key, because the store rejects a transaction that writes a key twice. */
     private final Map<String, Op> writes = new LinkedHashMap<>();
@@ -47,12 +46,14 @@ public final class ProjectionTransaction {
     private long bytes;
     private @Nullable StoreException readFailure;
 
-    ProjectionTransaction(Store store) {
+    ProjectionTransaction(Store store, ResultCache cache) {
         this.store = store;
+        this.cache = cache;
     }
 
     /**
-     * Reads a key, and sees the earlier writes of this transaction. The first read of a key blocks until the store responds.
+     * Reads a key, and sees the earlier writes of this transaction. The first read of a key blocks until the store responds,
+     * unless the worker remembers the value from an earlier transaction.
      *
      * @throws StoreException if the read fails
      */
@@ -61,11 +62,16 @@ public final class ProjectionTransaction {
     }
 
     private Optional<Bytes> read(String key) {
+        var value = cache.get(key).orElseGet(() -> fetch(key));
+        reads.put(key, value);
+        return Optional.ofNullable(value.bytes());
+    }
+
+    private ResultCache.Value fetch(String key) {
         try {
-            var stored = store.get(key);
-            unchanged.add(Keys.key(key)
-                    .hasModRevision(stored.map(KeyValue::modRevision).orElse(0L)));
-            return stored.map(KeyValue::value);
+            return store.get(key)
+                    .map(stored -> new ResultCache.Value(stored.value(), stored.modRevision()))
+                    .orElse(new ResultCache.Value(null, 0));
         } catch (StoreException e) {
             readFailure = e;
             throw e;
@@ -110,7 +116,33 @@ public final class ProjectionTransaction {
     }
 
     Transaction<Result.TxnResult> build() {
+        var unchanged = reads.entrySet().stream().map(read -> Keys.key(read.getKey())
+                .hasModRevision(read.getValue().modRevision()));
         return store.when(unchanged.toArray(Condition[]::new))
-                .then(writes.values().toArray(Op[]::new));
+                .then(writes.values().toArray(Op[]::new))
+                .otherwise(reads.keySet().stream()
+                        .map(key -> Op.get(key).keysOnly())
+                        .toArray(Op[]::new));
+    }
+
+    /** Updates the cache with the result of the transaction of {@link #build}, and returns whether it has succeeded. */
+    boolean complete(Result.TxnResult result) {
+        int position = 0;
+        for (var read : reads.entrySet()) {
+            cache.put(read.getKey(), read.getValue());
+            if (result.succeeded()) continue;
+            long current = result.getResult(position++)
+                    .first()
+                    .map(KeyValue::modRevision)
+                    .orElse(0L);
+            if (current != read.getValue().modRevision()) cache.markContended(read.getKey());
+        }
+        if (!result.succeeded()) return false;
+        writes.forEach((key, write) -> {
+            if (reads.containsKey(key) && write instanceof Op.Put put)
+                cache.put(key, new ResultCache.Value(put.value(), result.revision()));
+            else cache.remove(key);
+        });
+        return true;
     }
 }

@@ -316,6 +316,24 @@ class ProjectionIT {
     }
 
     @Test
+    void rememberedValueIsStale_isNeitherCommittedNorAReasonToSkip() throws Exception {
+        Handler<EventEnvelope<String>> handler = (transaction, sale) -> {
+            if (sale.event().equals("fig") && transaction.get("sold/fig").equals(Optional.of(Bytes.of(1))))
+                throw new IllegalStateException("sold out");
+            count(transaction, sale);
+        };
+        spawn(ActdProjection.exactlyOnce(ID, source(), handler, recovering(RecoveryStrategy.skip())));
+        sell("fig", "apple");
+        awaitSold("apple");
+        store.put("sold/fig", "10");
+        store.put("sold/apple", "20");
+        sell("fig", "apple", "plum");
+        awaitSold("plum");
+
+        assertEquals(List.of(11L, 21L), List.of(sold("fig"), sold("apple")));
+    }
+
+    @Test
     void stopBetweenTheRetriesOfRetryAndSkip_skipsNothing() throws Exception {
         sell("rotten", "plum");
         var options = recovering(RecoveryStrategy.retryAndSkip(1, Duration.ofHours(1)));
