@@ -55,14 +55,7 @@ record EventReader(AsyncStore store, JournalKeys keys, Serialization serializati
         return toPage(range, SizeLimits.readPage(limit, count -> read(id, writes.limit(count), conditions)));
     }
 
-    /** Reads the events that an entry of a tag's index lists, and the events between them; none if the condition fails. */
-    CompletionStage<List<PersistentRepr>> events(TagEntry entry, Condition condition) {
-        var sequences = entry.sequences();
-        var range = new Range(sequences.get(0), sequences.get(sequences.size() - 1));
-        // One request has written these keys, which bounds their size.
-        var writes = Op.get(keys.events(entry.id()).between(range.from, entry.last()));
-        return toPage(range, read(entry.id(), writes, condition).commit()).thenApply(Page::events);
-    }
+
 
     private Transaction<CompletionStage<Result.TxnResult>> read(String id, Op.Get getWrites, Condition... conditions) {
         return store.when(conditions).then(Op.get(keys.deleted(id)), getWrites, Op.get(keys.highest(id)));
