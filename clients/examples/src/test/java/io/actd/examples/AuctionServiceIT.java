@@ -89,8 +89,11 @@ class AuctionServiceIT {
 
             var bidders = acknowledged.keySet().stream().map(this::startBidder).toList();
             awaitMoreBids(20);
+            rescale(store, 2, "0000-0511|0512-1023");
             killLeader(store);
+            rescale(store, 4, "0000-0255|0256-0511|0512-0767|0768-1023");
             killNode(oldest);
+            rescale(store, 2, "0000-0511|0512-1023");
             awaitMoreBids(20);
             bidding = false;
             bidders.forEach(CompletableFuture::join);
@@ -104,6 +107,20 @@ class AuctionServiceIT {
         assertEquals(0, script.terminate(), this::logTail);
         assertTrue(IntStream.of(memberPorts).noneMatch(Ports::isOpen));
         assertEquals(List.of(workingDirectory.resolve("auctions.etcd")), MavenProjects.list(workingDirectory));
+    }
+
+    /** Changes the number of the projection's workers, and waits until one of the new ranges of slices has committed. */
+    private void rescale(Store store, int workers, String ranges) {
+        long revision = store.when()
+                .then(Op.put("settings/workers", "" + workers))
+                .idempotent()
+                .commit()
+                .revision();
+        awaitTrue(
+                "a commit by one of " + workers + " workers",
+                () -> store.getAll(Keys.prefix("pekko/projection/results/")).keyValues().stream()
+                        .anyMatch(offset -> offset.modRevision() > revision
+                                && offset.key().toString().matches(".*(" + ranges + ")")));
     }
 
     private void assertEachBidIsCountedOnce(Store store) {

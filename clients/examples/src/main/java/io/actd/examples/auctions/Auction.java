@@ -2,8 +2,6 @@ package io.actd.examples.auctions;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -28,9 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Auction extends EventSourcedBehavior<Auction.Command, Auction.Event, Auction.State> {
     static final EntityTypeKey<Command> TYPE = EntityTypeKey.create(Command.class, "auction");
-
-    /** Each auction uses one of these tags, and each tag has its own instance of the projection. */
-    static final List<String> TAGS = List.of("auctions-0", "auctions-1", "auctions-2");
 
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
     private static final Logger LOG = LoggerFactory.getLogger(Auction.class);
@@ -113,11 +108,6 @@ final class Auction extends EventSourcedBehavior<Auction.Command, Auction.Event,
             case BidPlaced bid -> new State(true, state.deadline(), state.bids() + 1, bid.bidder(), bid.amount());
             case Closed closed -> new State(false, state.deadline(), state.bids(), closed.winner(), closed.price());
         };
-    }
-
-    @Override
-    public Set<String> tagsFor(Event event) {
-        return Set.of(TAGS.get(Math.floorMod(entity.getEntityId().hashCode(), TAGS.size())));
     }
 
     @Override

@@ -29,7 +29,7 @@ public final class AuctionService {
         var sharding = ClusterSharding.get(system);
         sharding.init(Entity.of(Auction.TYPE, Auction::create));
         ShardedDaemonProcess.get(system)
-                .init(Void.class, "results", Auction.TAGS.size(), i -> Results.create(system, Auction.TAGS.get(i)));
+                .init(ResultsWorker.Command.class, "results", ResultsWorker.MAX_WORKERS, ResultsWorker::create);
         ClusterSingleton.get(system)
                 .init(SingletonActor.of(Janitor.create(), "janitor").withProps(DispatcherSelector.blocking()));
 

@@ -6,19 +6,20 @@ import io.actd.pekko.persistence.ActdReadJournal;
 import io.actd.pekko.persistence.ProjectionTransaction;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.persistence.query.typed.EventEnvelope;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.projection.ProjectionId;
-import org.apache.pekko.projection.eventsourced.EventEnvelope;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 
 /** A projection that keeps the status of each auction, and the number of bids of each bidder, in ordinary keys. */
 final class Results {
     private Results() {}
 
-    static Behavior<Void> create(ActorSystem<?> system, String tag) {
+    static Behavior<Void> create(ActorSystem<?> system, int minSlice, int maxSlice) {
         return ActdProjection.exactlyOnce(
-                ProjectionId.of("results", tag),
-                EventSourcedProvider.<Auction.Event>eventsByTag(system, ActdReadJournal.IDENTIFIER, tag),
+                ProjectionId.of("results", minSlice + "-" + maxSlice),
+                EventSourcedProvider.<Auction.Event>eventsBySlices(
+                        system, ActdReadJournal.IDENTIFIER, Auction.TYPE.name(), minSlice, maxSlice),
                 Results::process);
     }
 
@@ -29,7 +30,7 @@ final class Results {
             case Auction.Opened opened -> transaction.put(status, "open until " + opened.deadline());
             case Auction.BidPlaced bid -> {
                 transaction.put(status, bid.bidder() + " bids " + bid.amount());
-                // The projections of all tags update this key. If two conflict, one of them runs again.
+                // All workers update this key. If two conflict, one of them runs again.
                 var count = "results/bids/" + bid.bidder();
                 transaction.put(
                         count,
