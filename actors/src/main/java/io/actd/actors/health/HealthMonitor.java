@@ -54,9 +54,9 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     private static final double GOLDEN_RATIO = 1.6180339887;
 
     /** A failed handover has delayed the writes too, but must not prevent one for another fault for long. */
-private static final int MAX_COUNTED_FAILURES = 3;
+    private static final int MAX_COUNTED_FAILURES = 3;
 
-private static final int MAX_DOUBLINGS = 8;
+    private static final int MAX_DOUBLINGS = 8;
     private static final Duration FORGET_HANDOVERS_AFTER = Duration.ofHours(1);
 
     /** The messages of the monitor. */
@@ -103,7 +103,7 @@ private static final int MAX_DOUBLINGS = 8;
     /** The target of the last handover, as long as this member still leads; otherwise 0. */
     private long failedTransferee;
 
-private int failedHandovers;
+    private int failedHandovers;
 
     /** Creates the behavior, which must run on {@code actd.health-dispatcher}. */
     public static Behavior<Command> create(Dependencies dependencies) {
@@ -189,7 +189,7 @@ private int failedHandovers;
             if (failedTransferee != 0) handoverNanos.add(now);
             followedNanos = now;
             failedTransferee = 0;
-failedHandovers = 0;
+            failedHandovers = 0;
         }
         var handover = policy.handover(failedTransferee).orElse(null);
         if (handover == null) fastestNanos = now;
@@ -197,7 +197,7 @@ failedHandovers = 0;
             return;
         followedNanos = now;
         failedTransferee = handover.to().id();
-failedHandovers++;
+        failedHandovers++;
         getContext()
                 .getLog()
                 .atWarn()
@@ -223,8 +223,8 @@ failedHandovers++;
         boolean hangs =
                 Math.max(delays.stalledNanos(), dependencies.walTimer().runningNanos()) > DEGRADED_AFTER * timeoutNanos;
         if (failedHandovers == 0 && (hangs || recent == 0)) return timeoutNanos;
-long attempts = hangs ? 1 : Math.max(recent, Math.min(failedHandovers, MAX_COUNTED_FAILURES));
-return (BACKOFF * timeoutNanos) << Math.min(attempts - 1, MAX_DOUBLINGS);
+        long attempts = hangs ? 1 : Math.max(recent, Math.min(failedHandovers, MAX_COUNTED_FAILURES));
+        return (BACKOFF * timeoutNanos) << Math.min(attempts - 1, MAX_DOUBLINGS);
     }
 
     /** The thresholds are further apart for a member that is degraded already, because its clients have added to the load of the others. */

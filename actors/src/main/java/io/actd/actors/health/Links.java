@@ -60,9 +60,9 @@ final class Links {
     private long lateIntervals;
 
     /** Whether any voter reports a congested link that can be compared with the others. */
-private boolean congested;
+    private boolean congested;
 
-private long intervalsUntilLargeProbe;
+    private long intervalsUntilLargeProbe;
 
     Links(HealthMonitor.Dependencies dependencies) {
         this.member = dependencies.member();
@@ -104,7 +104,6 @@ private long intervalsUntilLargeProbe;
         return lateIntervals <= SAMPLES
                 ? 0
                 : (int) Math.max(MIN_PROBE_BYTES, Stats.of(receivedBytes).sum() / lateProbes);
-        
     }
 
     /** Sends the probes that are due. Call it after each announcement. */
@@ -116,9 +115,10 @@ private long intervalsUntilLargeProbe;
                 .mapToInt(link -> link.report.getProbeBytes())
                 .reduce(requestedProbeBytes(), Math::max);
         congested = bytes > 0 && bytes <= MAX_PROBE_BYTES;
-int padding = --intervalsUntilLargeProbe <= 0 && congested ? bytes : 0;
-if (padding > 0) intervalsUntilLargeProbe = LARGE_PROBE_INTERVAL;
-else if (intervalsUntilLargeProbe == 0) links.values().forEach(link -> link.largeProbeMillis = Integer.MAX_VALUE);
+        int padding = --intervalsUntilLargeProbe <= 0 && congested ? bytes : 0;
+        if (padding > 0) intervalsUntilLargeProbe = LARGE_PROBE_INTERVAL;
+        else if (intervalsUntilLargeProbe == 0)
+            links.values().forEach(link -> link.largeProbeMillis = Integer.MAX_VALUE);
         for (long peer : voters.keySet()) {
             if (padding > 0 || status.isLeader() || peer == status.leader())
                 peers.send(new PeerMessage.Probe(member.memberId(), peer, nowNanos, padding));

@@ -55,8 +55,6 @@ record EventReader(AsyncStore store, JournalKeys keys, Serialization serializati
         return toPage(range, SizeLimits.readPage(limit, count -> read(id, writes.limit(count), conditions)));
     }
 
-
-
     private Transaction<CompletionStage<Result.TxnResult>> read(String id, Op.Get getWrites, Condition... conditions) {
         return store.when(conditions).then(Op.get(keys.deleted(id)), getWrites, Op.get(keys.highest(id)));
     }

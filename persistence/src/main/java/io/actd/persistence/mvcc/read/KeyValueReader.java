@@ -104,9 +104,12 @@ public record KeyValueReader(BufferedBackend backend, RecordCache cache, Environ
         }
         if (next.get() < misses.size())
             environment.disk().readInParallel(() -> {
-                try { for (int at = next.getAndIncrement(); at < misses.size(); at = next.getAndIncrement())
-                    fetchTimed(misses.get(at), readsAround, missing); } finally { next.set(misses.size()); // after a failure, the other threads stop too
-}
+                try {
+                    for (int at = next.getAndIncrement(); at < misses.size(); at = next.getAndIncrement())
+                        fetchTimed(misses.get(at), readsAround, missing);
+                } finally {
+                    next.set(misses.size()); // after a failure, the other threads stop too
+                }
             });
         return !missing.get();
     }
