@@ -80,7 +80,7 @@ class SnapshotInstallTest {
     private final TestProbe<Applier.Report> owner = kit.createTestProbe();
     private final TestProbe<WatchHub.Command> hub = kit.createTestProbe();
     private final TestProbe<Lessor.Command> lessor = kit.createTestProbe();
-    private final StateMachine leader = state(new BufferedBackend(new MemoryBackend(), environment.failpoints()));
+    private StateMachine leader = state(new BufferedBackend(new MemoryBackend(), environment.failpoints()));
     private final List<Entry> log = new ArrayList<>();
     private StoreDirectories stores;
     private StateMachine state;
@@ -171,7 +171,9 @@ class SnapshotInstallTest {
     private StoreDirectories.OpenStore receivedStore() {
         var flush = leader.beginFlush();
         if (flush != null) flush.run();
+        leader.store().checkpoint().saveBeforeClose();
         try (var encoder = SnapshotEncoder.of(leader, 9, SnapshotEncoder.CHUNK_BYTES)) {
+            encoder.includeCheckpoint();
             try (var restorer = stores.newRestorer(9, encoder.metadata())) {
                 SnapshotEncoder.Chunk chunk;
                 do {
@@ -292,7 +294,8 @@ class SnapshotInstallTest {
     }
 
     @Test
-    void receivedStore_isLoadedWithoutReadingItsValues() throws IOException {
+    void receivedStore_isLoadedWithoutReadingItsValues(@TempDir Path leaderStore) throws IOException {
+        leader = state(new BufferedBackend(BackendFactory.NATIVE.open(leaderStore, environment), new Failpoints()));
         for (int i = 0; i < 40; i++) write("key".repeat(1000) + i % 30);
         var store = receivedStore();
         try (var files = Files.list(snap.resolve(store.name()).resolve(BlobBackend.BLOBS))) {
@@ -303,6 +306,7 @@ class SnapshotInstallTest {
         assertEquals(30, state.store().keyCount());
         assertEquals(
                 leader.store().space().sizeInUseBytes(), state.store().space().sizeInUseBytes());
+        leader.close();
     }
 
     @Test
