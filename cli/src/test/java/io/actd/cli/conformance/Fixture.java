@@ -137,9 +137,9 @@ final class Fixture {
         return route.replace("{key}", key()).replace("{prefix}", prefix).replace("{last}", "" + lastRevision);
     }
 
-    /** The key is also the leader of the election. */
+    /** The key is also the leader of the election. If it were named after its lease, an undo would refuse it. */
     String key() {
-        return prefix + "election/" + Long.toHexString(lease);
+        return prefix + "election/leader";
     }
 
     String prefix() {
