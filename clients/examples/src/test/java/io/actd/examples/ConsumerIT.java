@@ -91,7 +91,7 @@ class ConsumerIT {
 
         projects.create(
                 "pekko",
-                dependency("org.apache.pekko", "pekko-cluster-typed_2.13", "1.7.0")
+                dependency("org.apache.pekko", "pekko-cluster-sharding-typed_2.13", "1.7.0")
                         + dependency("org.apache.pekko", "pekko-persistence-typed_2.13", "1.7.0")
                         + String.join("", blocks(PEKKO_PAGES, "xml")));
         projects.write("pekko" + MAIN, template("Pekko", String.join("", blocks(PEKKO_PAGES, "java"))));
