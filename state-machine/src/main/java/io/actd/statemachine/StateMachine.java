@@ -29,7 +29,7 @@ import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.cluster.ConfChangeEvaluator;
 import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.statemachine.cluster.V2Entry;
-import io.actd.statemachine.lease.LeaseView;
+import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
@@ -489,7 +489,7 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** Returns the leases of the current store. Do not keep the result. */
-    public LeaseView leases() {
+    public LeaseTable leases() {
         return current.leases;
     }
 

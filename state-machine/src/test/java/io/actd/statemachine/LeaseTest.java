@@ -17,8 +17,8 @@ import io.actd.protocol.api.LeaseCheckpointRequest;
 import io.actd.protocol.api.LeaseGrantResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.statemachine.lease.LeaseChange;
-import io.actd.statemachine.lease.LeaseView;
-import io.actd.statemachine.lease.LeaseView.LeaseInfo;
+import io.actd.statemachine.lease.LeaseTable;
+import io.actd.statemachine.lease.LeaseTable.LeaseInfo;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +33,7 @@ class LeaseTest {
         machine.close();
     }
 
-    private LeaseView leases() {
+    private LeaseTable leases() {
         return machine.state().leases();
     }
 

@@ -19,7 +19,7 @@ import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.membership.ClusterVersionSetRequest;
 import io.actd.statemachine.lease.LeaseChange;
 import io.actd.statemachine.lease.LeaseGrant;
-import io.actd.statemachine.lease.LeaseView;
+import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.Operation;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -44,7 +44,7 @@ class PutOptionsTest {
 
     private List<Long> leases() {
         return machine.state().leases().all().stream()
-                .map(LeaseView.LeaseInfo::leaseId)
+                .map(LeaseTable.LeaseInfo::leaseId)
                 .toList();
     }
 

@@ -37,7 +37,7 @@ import io.actd.protocol.api.TxnResponse;
 import io.actd.raft.Entry;
 import io.actd.raft.Payload;
 import io.actd.statemachine.kv.Range;
-import io.actd.statemachine.lease.LeaseView;
+import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.range.ResponseHeaders;
 import io.actd.statemachine.range.ResponseReader;
 import io.actd.statemachine.testkit.Operations;
@@ -197,7 +197,7 @@ public final class StateMachineFixture implements AutoCloseable {
         return ok(AlarmResponse.class, apply(command().setAlarm(alarm)));
     }
 
-    public static List<ByteString> keysOf(LeaseView leases, long leaseId) {
+    public static List<ByteString> keysOf(LeaseTable leases, long leaseId) {
         var keys = new ArrayList<ByteString>();
         leases.keysOf(leaseId).forEach(keys::add);
         return keys;

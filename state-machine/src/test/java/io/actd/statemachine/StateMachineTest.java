@@ -24,7 +24,7 @@ import io.actd.raft.invariant.Invariant;
 import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.statemachine.kv.Range;
 import io.actd.statemachine.kv.ReadOnlyTxn;
-import io.actd.statemachine.lease.LeaseView;
+import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.testkit.Operations;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -157,7 +157,7 @@ class StateMachineTest {
         var leases = machine.state().leases();
         assertEquals(model.leases().size(), leases.all().size());
         model.leases().forEach((id, ttl) -> {
-            assertEquals(new LeaseView.LeaseInfo(id, ttl, 0, 0), leases.find(id));
+            assertEquals(new LeaseTable.LeaseInfo(id, ttl, 0, 0), leases.find(id));
             assertEquals(
                     Set.copyOf(model.keysOf(id)), Set.copyOf(StateMachineFixture.keysOf(leases, id)), "lease " + id);
         });

@@ -1,7 +1,7 @@
 package io.actd.actors.lease;
 
 import io.actd.actors.queue.FairQueue;
-import io.actd.statemachine.lease.LeaseView.LeaseInfo;
+import io.actd.statemachine.lease.LeaseTable.LeaseInfo;
 import io.actd.statemachine.operation.Operation.Priority;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -9,7 +9,7 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.api.LeaseLeasesResponse;
 import io.actd.protocol.api.LeaseStatus;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
-import io.actd.statemachine.lease.LeaseView;
+import io.actd.statemachine.lease.LeaseTable;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -71,7 +71,7 @@ public record LeaseListings(ReadApi member) {
 
     private Outcome list(@Nullable List<Expiry> expiries) {
         var ids = expiries == null
-                ? member.state().leases().all().stream().map(LeaseView.LeaseInfo::leaseId)
+                ? member.state().leases().all().stream().map(LeaseTable.LeaseInfo::leaseId)
                 : expiries.stream().sorted(BY_TIME).map(Expiry::leaseId);
         var response = LeaseLeasesResponse.newBuilder();
         ids.forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));

@@ -39,7 +39,7 @@ final class TrackedLease {
         this.grantId = grantId;
     }
 
-    /** See {@link io.actd.statemachine.lease.LeaseView.LeaseInfo#isImplicit}. */
+    /** See {@link io.actd.statemachine.lease.LeaseTable.LeaseInfo#isImplicit}. */
     boolean isImplicit() {
         return grantId == id;
     }

@@ -15,7 +15,7 @@ import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
-import io.actd.statemachine.lease.LeaseView.LeaseInfo;
+import io.actd.statemachine.lease.LeaseTable.LeaseInfo;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

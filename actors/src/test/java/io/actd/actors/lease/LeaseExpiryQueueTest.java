@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.statemachine.lease.LeaseView.LeaseInfo;
+import io.actd.statemachine.lease.LeaseTable.LeaseInfo;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -10,7 +10,6 @@ import io.actd.protocol.extension.LeaseInfo;
 import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.LeaseListResponse;
 import io.actd.statemachine.lease.LeaseTable;
-import io.actd.statemachine.lease.LeaseView;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import java.math.BigInteger;
@@ -130,7 +129,7 @@ final class LeasePage {
      *
      * @param whole whether the lease itself matches; otherwise only the keys and locks that match are listed
      */
-    private @Nullable LeaseInfo describe(LeaseView.LeaseInfo lease, boolean whole) {
+    private @Nullable LeaseInfo describe(LeaseTable.LeaseInfo lease, boolean whole) {
         var info = LeaseInfo.newBuilder().setID(lease.leaseId()).setTTL(-1).setGrantedTTL(lease.ttlSeconds());
         long maxReadBytes = locks.readBytes() + MAX_WORK_BYTES;
         boolean matches = whole;

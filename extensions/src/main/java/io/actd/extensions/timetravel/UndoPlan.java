@@ -10,7 +10,6 @@ import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.statemachine.lease.LeaseTable;
-import io.actd.statemachine.lease.LeaseView;
 import io.actd.statemachine.operation.State;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
@@ -28,7 +27,7 @@ final class UndoPlan {
     private final long revision;
     private final UndoRequest request;
     private final MvccStore store;
-    private final LeaseView leases;
+    private final LeaseTable leases;
     private final RangeHistory history;
 
     UndoPlan(UndoRequest request, State state, long revision) {

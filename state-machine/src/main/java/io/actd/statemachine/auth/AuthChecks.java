@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
-import io.actd.statemachine.lease.LeaseView;
+import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Permissions;
 import java.util.function.Supplier;
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * @param caller is asked only if a check needs it, and throws if the caller's token is invalid
  * @param leases provides the keys of a lease, which determine who may use it
  */
-public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseView leases, Mode mode)
+public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseTable leases, Mode mode)
         implements Permissions {
     private static final int PRELIMINARY_LEASE_KEYS = 8;
 

@@ -27,7 +27,29 @@ import org.jspecify.annotations.Nullable;
  * The leases and their attached keys. Leases are records of bucket lease (spec FM-69); attachments are stored only in
  * the key-values (spec L-18). Modified by the writer thread, readable from any thread.
  */
-public final class LeaseTable implements LeaseView {
+public final class LeaseTable {
+    /**
+     * The replicated state of a lease.
+     *
+     * @param ttlSeconds the granted TTL
+     * @param remainingSeconds the remaining TTL at the last checkpoint, 0 if there is none (spec L-7)
+     * @param grantId distinguishes this lease from an earlier one with the same ID; 0 if it was granted without one
+     * @param ownerId see {@link LeaseTable#setOwner}; 0 for none
+     */
+    public record LeaseInfo(long leaseId, long ttlSeconds, long remainingSeconds, long grantId, long ownerId) {
+        /** Creates a lease without an owner. */
+        public LeaseInfo(long leaseId, long ttlSeconds, long remainingSeconds, long grantId) {
+            this(leaseId, ttlSeconds, remainingSeconds, grantId, 0);
+        }
+
+        /**
+         * Returns whether a put with a TTL granted the lease, which then ends with its last key. Such a lease has no
+         * grant request, and uses its own ID as its grant ID.
+         */
+        public boolean isImplicit() {
+            return grantId == leaseId;
+        }
+    }
 
     private static final ByteString ZERO_BYTE = ByteString.copyFrom(new byte[1]);
 
@@ -79,17 +101,17 @@ public final class LeaseTable implements LeaseView {
         return count * LeaseGrant.COST.heapBytes();
     }
 
-    @Override
+    /** Returns the lease with this id, or null if there is none. */
     public @Nullable LeaseInfo find(long leaseId) {
         return leases.get(leaseId);
     }
 
-    @Override
+    /** Returns the number of leases. */
     public int count() {
         return leases.size();
     }
 
-    @Override
+    /** Returns all leases in ascending order of their ids. */
     public List<LeaseInfo> all() {
         var all = new ArrayList<>(leases.values());
         all.sort(Comparator.comparingLong(LeaseInfo::leaseId));
@@ -108,7 +130,10 @@ public final class LeaseTable implements LeaseView {
         return List.copyOf(first.values());
     }
 
-    @Override
+    /**
+     * The attached keys in ascending order (spec L-9, L-16). A live view that holds one key at a time: keys may be attached and
+     * detached during an iteration, which returns every key that stays attached.
+     */
     public Iterable<ByteString> keysOf(long leaseId) {
         return () -> Stream.iterate(
                         ceilingKey(leaseId, ByteString.EMPTY),
@@ -117,7 +142,7 @@ public final class LeaseTable implements LeaseView {
                 .iterator();
     }
 
-    @Override
+    /** Returns the smallest attached key that is not less than {@code from}, or null if there is none. */
     public @Nullable ByteString ceilingKey(long leaseId, ByteString from) {
         var found = keysByLease.ceilingKey(attachment(leaseId, from));
         return found == null || Longs.fromByteArray(found) != leaseId
@@ -125,7 +150,7 @@ public final class LeaseTable implements LeaseView {
                 : ByteString.copyFrom(found, Long.BYTES, found.length - Long.BYTES);
     }
 
-    @Override
+    /** Estimates whether the lease has so many keys that revoking it takes long. It is quick for any number of keys. */
     public boolean hasManyKeys(long leaseId) {
         return keysByLease.estimateCount(Longs.toByteArray(leaseId), Command.MANY_KEYS) >= Command.MANY_KEYS;
     }

@@ -11,7 +11,7 @@ import io.actd.simulation.client.Client;
 import io.actd.simulation.client.Prober;
 import io.actd.simulation.cluster.Host;
 import io.actd.statemachine.StateMachine;
-import io.actd.statemachine.lease.LeaseView.LeaseInfo;
+import io.actd.statemachine.lease.LeaseTable.LeaseInfo;
 import io.actd.statemachine.range.DeferredResponse;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.KeyRange;

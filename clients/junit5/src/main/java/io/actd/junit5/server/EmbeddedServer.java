@@ -17,7 +17,7 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.extension.QuotaUsage;
-import io.actd.statemachine.lease.LeaseView.LeaseInfo;
+import io.actd.statemachine.lease.LeaseTable.LeaseInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
