@@ -12,12 +12,13 @@ import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** Activates or deactivates an alarm (spec MT-3, MT-4). */
-public record AlarmChange(AlarmRequest request) implements Command {
+public record AlarmChange(AlarmRequest request) implements Command, RootOperation {
 
     @Override
     public Policy policy() {
@@ -27,11 +28,6 @@ public record AlarmChange(AlarmRequest request) implements Command {
     @Override
     public void validate(RequestLimits limits) {
         EtcdError.INVALID_ALARM_ACTION.throwIf(request.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED);
-    }
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireRoot();
     }
 
     @Override

@@ -9,22 +9,14 @@ import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthEnableResponse;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 
 /** A change to users, roles or the switch for authentication. All need root, and as in etcd, are validated only after that check. */
-public interface AuthCommand extends Command {
+public interface AuthCommand extends Command, RootOperation {
     @Override
     default Policy policy() {
         return Policy.write(Priority.ADMIN, AuditKind.AUTH, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
-    }
-
-    @Override
-    default void validate(RequestLimits limits) {}
-
-    @Override
-    default void authorize(Permissions caller, State state) {
-        caller.requireRoot();
     }
 
     /** Assumes that the command adds a user, a role, a granted role or a permission. One that adds nothing is accepted when memory is full. */

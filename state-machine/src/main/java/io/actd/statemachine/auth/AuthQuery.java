@@ -15,23 +15,15 @@ import io.actd.protocol.api.AuthUserListResponse;
 import io.actd.protocol.auth.Permission;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 import java.util.List;
 
 /** A read of users or roles. Its response is bounded by the memory budget for them. */
-public interface AuthQuery extends Query {
+public interface AuthQuery extends Query, RootOperation {
     @Override
     default Policy policy() {
         return Policy.read(Priority.ADMIN, AuditKind.AUTH, Feature.ETCD, Consistency.REPLICATED, ServedBy.VOTERS);
-    }
-
-    @Override
-    default void validate(RequestLimits limits) {}
-
-    @Override
-    default void authorize(Permissions caller, State state) {
-        caller.requireRoot();
     }
 
     /** There may be hundreds of thousands of users, roles or permissions to list. */

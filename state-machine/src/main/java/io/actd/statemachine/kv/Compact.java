@@ -6,23 +6,15 @@ import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.CompactionResponse;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 
 /** Discards the history before a revision (spec C-1). Its records are removed later, in the background. */
-public record Compact(CompactionRequest request) implements Command {
+public record Compact(CompactionRequest request) implements Command, RootOperation {
 
     @Override
     public Policy policy() {
         return Policy.write(Priority.ADMIN, AuditKind.WRITE, Feature.ETCD, BlockedBy.CORRUPT, Idempotence.IDEMPOTENT);
-    }
-
-    @Override
-    public void validate(RequestLimits limits) {}
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireRoot();
     }
 
     @Override

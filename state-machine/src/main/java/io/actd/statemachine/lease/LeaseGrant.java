@@ -7,8 +7,8 @@ import io.actd.protocol.api.LeaseGrantResponse;
 import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.UserOperation;
 import io.actd.statemachine.operation.Writes;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  *
  * @param requestId of the log entry, which tells this grant from another one with the same lease ID; 0 until it is proposed
  */
-public record LeaseGrant(LeaseGrantRequest request, long requestId) implements Command {
+public record LeaseGrant(LeaseGrantRequest request, long requestId) implements Command, UserOperation {
     /** Spec L-2. */
     public static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
@@ -34,14 +34,6 @@ public record LeaseGrant(LeaseGrantRequest request, long requestId) implements C
     public Policy policy() {
         return Policy.write(
                 Priority.LEASE, AuditKind.LEASE, Feature.ETCD, BlockedBy.ANY_ALARM, Idempotence.DEDUPLICATED);
-    }
-
-    @Override
-    public void validate(RequestLimits limits) {}
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireUser();
     }
 
     @Override
