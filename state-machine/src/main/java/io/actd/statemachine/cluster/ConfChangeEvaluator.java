@@ -45,7 +45,7 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
         return manual(change.getType(), change.getNodeId(), context(change));
     }
 
-    private Runnable manual(ConfChange.Type type, long id, MemberJson.Context context) {
+    private Runnable manual(ConfChange.Type type, long id, ConfChanges.Context context) {
         return switch (type) {
             case AddNode -> context.promote() ? promote(cluster.require(id)) : add(context, false);
             case AddLearnerNode -> context.replaces() == 0 ? add(context, true) : replace(context);
@@ -81,7 +81,7 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
                 : () -> cluster.replace(lostId, replica, registration);
     }
 
-    private Runnable add(MemberJson.Context context, boolean learner) {
+    private Runnable add(ConfChanges.Context context, boolean learner) {
         var member = context.member().toBuilder().setIsLearner(learner).build();
         EtcdError.MEMBER_EXISTS.throwIf(cluster.find(member.getID()) != null);
         requireUnusedPeerUrls(member);
@@ -105,7 +105,7 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
     }
 
     /** Replaces a lost member. Only one replacement may be in progress, because each costs a vote until the new member has caught up. */
-    private Runnable replace(MemberJson.Context context) {
+    private Runnable replace(ConfChanges.Context context) {
         var replacement = context.member().toBuilder().setIsLearner(true).build();
         EtcdError.MEMBER_EXISTS.throwIf(cluster.find(replacement.getID()) != null);
         long lostId = context.replaces();
@@ -136,11 +136,9 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
         }
     }
 
-    private static MemberJson.Context context(ConfChange change) {
+    private static ConfChanges.Context context(ConfChange change) {
         long id = change.getNodeId();
-        if (change.getContext().isEmpty())
-            return MemberJson.Context.of(Member.newBuilder().setID(id).build());
-        var context = MemberJson.context(change.getContext().toByteArray());
+        var context = ConfChanges.context(change);
         long named = context.member().getID();
         Invariant.check(named == id, "conf-change-names-one-member", named, id);
         return context;

@@ -1,13 +1,36 @@
 package io.actd.statemachine.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.wal.ConfChange;
+import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes conf change entries with their JSON contexts (spec FM-19, FM-20). */
 public final class ConfChanges {
+    /**
+     * The decoded context of a conf change.
+     *
+     * @param promote whether a learner is promoted, in which case only the member's id is used
+     * @param maxLearners the learner limit from the proposing member's flags; 0 if unset
+     * @param replaces the id of the member whose disk was lost and that this one replaces; 0 if none
+     * @param disk the first disk of an added member; 0 if unset
+     * @param details null unless this is an {@link AutomaticChange}
+     */
+    record Context(
+            Member member,
+            boolean promote,
+            int maxLearners,
+            long replaces,
+            long disk,
+            @Nullable ByteString details) {}
+
+    /** The name that {@link AutomaticChange#details} has in the log. */
+    private static final String DETAILS = "managed";
+
     private ConfChanges() {}
 
     /** Encodes the bootstrap entry of one initial member. No request waits for it. */
@@ -20,7 +43,8 @@ public final class ConfChanges {
      */
     public static byte[] add(long requestId, Member member, int maxLearners) {
         boolean learner = member.getIsLearner();
-        var context = MemberJson.Context.add(member, learner ? maxLearners : 0);
+        var context = MemberJson.toJson(member);
+        if (learner && maxLearners > 0) context.put("maxLearners", maxLearners);
         var type = learner ? ConfChange.Type.AddLearnerNode : ConfChange.Type.AddNode;
         return encode(requestId, type, context);
     }
@@ -31,26 +55,27 @@ public final class ConfChanges {
      * @param replacement a learner with the name and peer URLs of the lost member; its id is the id of its disk
      */
     public static byte[] replace(long requestId, long lost, Member replacement) {
-        return encode(requestId, ConfChange.Type.AddLearnerNode, MemberJson.Context.replace(replacement, lost));
+        var context = MemberJson.toJson(replacement).put("replaces", MemberJson.unsigned(lost));
+        return encode(requestId, ConfChange.Type.AddLearnerNode, context);
     }
 
     /** Binds an added member to its first disk. The member participates only from then on. */
     public static byte[] bind(long requestId, long memberId, long disk) {
-        var member = Member.newBuilder().setID(memberId).build();
-        return encode(requestId, ConfChange.Type.UpdateNode, MemberJson.Context.bind(member, disk));
+        var context = MemberJson.toJson(withId(memberId)).put("disk", MemberJson.unsigned(disk));
+        return encode(requestId, ConfChange.Type.UpdateNode, context);
     }
 
     /** Promotes a learner to a voter. */
     public static byte[] promote(long requestId, long memberId) {
-        var member = Member.newBuilder().setID(memberId).build();
-        return encode(requestId, ConfChange.Type.AddNode, MemberJson.Context.promote(member));
+        var context = MemberJson.toJson(withId(memberId)).put("isPromote", true);
+        return encode(requestId, ConfChange.Type.AddNode, context);
     }
 
     /** Changes the peer URLs of a member. */
     public static byte[] update(long requestId, long memberId, List<String> peerUrls) {
         var member =
                 Member.newBuilder().setID(memberId).addAllPeerURLs(peerUrls).build();
-        return encode(requestId, ConfChange.Type.UpdateNode, MemberJson.Context.of(member));
+        return encode(requestId, ConfChange.Type.UpdateNode, MemberJson.toJson(member));
     }
 
     /** Removes a member permanently. */
@@ -60,19 +85,20 @@ public final class ConfChanges {
 
     /** Encodes the change of an extension. */
     public static byte[] automatic(long requestId, AutomaticChange change) {
-        return encode(requestId, change.type(), MemberJson.Context.of(change));
+        var context = MemberJson.toJson(change.member());
+        if (change.replaces() != 0) context.put("replaces", MemberJson.unsigned(change.replaces()));
+        context.put(DETAILS, change.details().toByteArray());
+        return encode(requestId, change.type(), context);
     }
 
     /** Returns whether the entry was encoded by {@link #automatic}. */
     public static boolean isAutomatic(byte[] data) {
-        var context = parse(data).getContext();
-        return !context.isEmpty() && MemberJson.context(context.toByteArray()).details() != null;
+        return context(parse(data)).details() != null;
     }
 
     /** Returns whether the entry was encoded by {@link #replace}. */
     public static boolean isReplacement(byte[] data) {
-        var context = parse(data).getContext();
-        return !context.isEmpty() && MemberJson.context(context.toByteArray()).replaces() != 0;
+        return context(parse(data)).replaces() != 0;
     }
 
     /**
@@ -92,13 +118,38 @@ public final class ConfChanges {
     public static long removedMember(byte[] data) {
         var change = parse(data);
         if (change.getType() == ConfChange.Type.RemoveNode) return change.getNodeId();
-        return change.getContext().isEmpty()
-                ? 0
-                : MemberJson.context(change.getContext().toByteArray()).replaces();
+        return context(change).replaces();
     }
 
-    private static byte[] encode(long requestId, ConfChange.Type type, MemberJson.Context context) {
-        return encode(requestId, type, context.member().getID(), MemberJson.context(context));
+    /** Decodes the context. An empty one stands for a member of which only the ID is known. */
+    static Context context(ConfChange change) {
+        if (change.getContext().isEmpty()) return new Context(withId(change.getNodeId()), false, 0, 0, 0, null);
+        var json = MemberJson.parse(change.getContext().toStringUtf8());
+        return new Context(
+                MemberJson.member(json),
+                json.path("isPromote").asBoolean(),
+                json.path("maxLearners").asInt(),
+                MemberJson.id(json, "replaces"),
+                MemberJson.id(json, "disk"),
+                json.has(DETAILS) ? bytes(json.get(DETAILS)) : null);
+    }
+
+    private static ByteString bytes(JsonNode base64) {
+        try {
+            var decoded = base64.binaryValue();
+            if (decoded == null) throw new IOException("not a string");
+            return ByteString.copyFrom(decoded);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("the details of a conf change are not Base64", e);
+        }
+    }
+
+    private static Member withId(long memberId) {
+        return Member.newBuilder().setID(memberId).build();
+    }
+
+    private static byte[] encode(long requestId, ConfChange.Type type, JsonNode context) {
+        return encode(requestId, type, MemberJson.id(context, "id"), MemberJson.encode(context));
     }
 
     /** Every scalar is written, zero included (spec FM-3). */
