@@ -8,12 +8,11 @@ import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.State;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +32,8 @@ public final class AlarmTable {
 
     private final BufferedBackend backend;
 
-    private final Set<AlarmMember> automatic = ConcurrentHashMap.newKeySet();
-    /** Sorted, replaced as a whole. */
-    private volatile List<AlarmMember> active = List.of();
+    /** Whether each active alarm is automatic. */
+    private final Map<AlarmMember, Boolean> active = new ConcurrentSkipListMap<>(ORDER);
 
     private AlarmTable(BufferedBackend backend) {
 
@@ -44,20 +42,17 @@ public final class AlarmTable {
 
     public static AlarmTable load(BufferedBackend backend) {
         var table = new AlarmTable(backend);
-        var records = new ArrayList<AlarmMember>();
         backend.forEach(Bucket.ALARM, (key, value) -> {
             var alarm = RecordCodec.parse(AlarmMember.parser(), key, Bucket.ALARM);
-            records.add(alarm);
-            if (Arrays.equals(value, AUTOMATIC)) table.automatic.add(alarm);
+            table.active.put(alarm, Arrays.equals(value, AUTOMATIC));
         });
-        table.replace(records);
         return table;
     }
 
     /** Returns the active alarms of a type, or all of them for {@link AlarmType#NONE}. */
     public List<AlarmMember> active(AlarmType type) {
-        if (type == AlarmType.NONE) return active;
-        return active.stream()
+        if (type == AlarmType.NONE) return List.copyOf(active.keySet());
+        return active.keySet().stream()
                 .filter(alarm -> type != AlarmType.UNRECOGNIZED && alarm.getAlarm() == type)
                 .toList();
     }
@@ -72,7 +67,7 @@ public final class AlarmTable {
      * the alarms of clients, and for those from etcd's data.
      */
     public boolean isAutomatic(AlarmMember alarm) {
-        return automatic.contains(alarm);
+        return active.getOrDefault(alarm, false);
     }
 
     public long heapBytes() {
@@ -82,31 +77,18 @@ public final class AlarmTable {
     /** Spec MT-3. An alarm that a client activates is no longer automatic. */
     List<AlarmMember> activate(AlarmMember alarm, boolean byMember) {
         if (alarm.getAlarm() == AlarmType.NONE) return List.of();
-        if (!active.contains(alarm)) {
+        if (!active.containsKey(alarm) || (!byMember && isAutomatic(alarm))) {
             backend.put(Bucket.ALARM, alarm.toByteArray(), byMember ? AUTOMATIC : NO_VALUE);
-            if (byMember) automatic.add(alarm);
-            var more = new ArrayList<>(active);
-            more.add(alarm);
-            replace(more);
-        } else if (!byMember && automatic.remove(alarm)) {
-            backend.put(Bucket.ALARM, alarm.toByteArray(), NO_VALUE);
+            active.put(alarm, byMember);
         }
         return List.of(alarm);
     }
 
     /** Spec MT-4. */
     List<AlarmMember> deactivate(AlarmMember alarm) {
-        var fewer = new ArrayList<>(active);
-        if (!fewer.remove(alarm)) return List.of();
+        if (active.remove(alarm) == null) return List.of();
         backend.delete(Bucket.ALARM, alarm.toByteArray());
-        automatic.remove(alarm);
-        replace(fewer);
         return List.of(alarm);
-    }
-
-    private void replace(List<AlarmMember> alarms) {
-        alarms.sort(ORDER);
-        active = List.copyOf(alarms);
     }
 
     public static AlarmTable of(State state) {
