@@ -26,7 +26,9 @@ import io.actd.statemachine.range.DeferredResponse.Read;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,14 +125,16 @@ public final class ResultCodec {
             body.setRecursionLimit(RECURSION_LIMIT);
             var empty = RESPONSES.get(type);
             var response = empty.newBuilderForType().mergeFrom(body).setField(header(empty), state.header(revision));
-            var reads = new DeferredResponse.Builder();
+            List<@Nullable Read> reads = new ArrayList<>();
             while (!in.isAtEnd()) {
                 var read = read(in);
                 if (read != null && read.revision().complete() < store.compactedRevision())
                     throw unavailable(revision, "compacted");
                 reads.add(read);
             }
-            return reads.count() == 0 ? Result.of(response) : Result.of(reads.build(store, response.build()));
+            return reads.stream().allMatch(Objects::isNull)
+                    ? Result.of(response)
+                    : Result.of(new DeferredResponse(store, response.build(), reads));
         } catch (IOException e) {
             throw new IllegalStateException("unreadable record in bucket requests", e);
         }

@@ -28,8 +28,12 @@ import io.actd.statemachine.operation.Operation.Result;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.range.DeferredResponse;
 import io.actd.statemachine.range.DeferredResponse.Read;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the operations of one command, which have passed their {@link KvChecks}, at one revision. It reads no key-values for the
@@ -40,7 +44,7 @@ final class KvWriter {
     private final PutOptions options;
     private final LeaseTable leases;
     final WriteTxn txn;
-    private final DeferredResponse.Builder reads = new DeferredResponse.Builder();
+    private final List<@Nullable Read> reads = new ArrayList<>(1);
 
     KvWriter(State state, PutOptions options) {
         this.state = state;
@@ -107,7 +111,7 @@ final class KvWriter {
         return response;
     }
 
-    static ResponseOp.Builder range(RangeRequest request, ReadRevision position, DeferredResponse.Builder reads) {
+    static ResponseOp.Builder range(RangeRequest request, ReadRevision position, List<@Nullable Read> reads) {
         reads.add(Read.of(request, position));
         return ResponseOp.newBuilder()
                 .setResponseRange(RangeResponse.newBuilder().setHeader(header(position)));
@@ -120,9 +124,10 @@ final class KvWriter {
 
     /** @param withHeader returns the response, given its header */
     Result commit(Function<ResponseHeader, Message.Builder> withHeader) {
-        txn.countRanges(reads.count());
+        int ranges = reads.size() - Collections.frequency(reads, null);
+        txn.countRanges(ranges);
         var events = txn.commitWithEvents();
         var response = withHeader.apply(state.header()).build();
-        return new Result(response, reads.count() == 0 ? null : reads.build(state.store(), response), events);
+        return new Result(response, ranges == 0 ? null : new DeferredResponse(state.store(), response, reads), events);
     }
 }

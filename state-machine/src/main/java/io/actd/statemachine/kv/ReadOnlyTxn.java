@@ -11,6 +11,10 @@ import io.actd.statemachine.operation.Query;
 import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.range.DeferredResponse;
+import io.actd.statemachine.range.DeferredResponse.Read;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A transaction of ranges only, which needs no log entry (spec TX-17). */
 public record ReadOnlyTxn(TxnRequest request) implements Query {
@@ -54,11 +58,11 @@ public record ReadOnlyTxn(TxnRequest request) implements Query {
         var path = TxnPath.choose(before, request);
         KvChecks.check(state, before, path.leaves(), PutOptions.getDefaultInstance());
         store.reader().read(before.revision()).close(); // throws if a compaction may have hidden keys from the compares
-        var reads = new DeferredResponse.Builder();
+        List<@Nullable Read> reads = new ArrayList<>();
         var response =
                 path.execute(op -> KvWriter.range(op.getRequestRange(), ReadRevision.of(before.revision()), reads));
-        store.operations().recordRead(before.reads() + reads.count());
-        return Result.of(reads.build(
-                store, response.setHeader(state.header(before.revision())).build()));
+        store.operations().recordRead(before.reads() + reads.size());
+        return Result.of(new DeferredResponse(
+                store, response.setHeader(state.header(before.revision())).build(), reads));
     }
 }

@@ -16,7 +16,6 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.ResponseOp;
 import io.actd.protocol.api.TxnResponse;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -69,27 +68,6 @@ public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable
             if (left < 0) return false;
         }
         return true;
-    }
-
-    /** Collects one entry for each Range, Put and DeleteRange of a request, in the order in which they run. */
-    public static final class Builder {
-        private final List<@Nullable Read> reads = new ArrayList<>(1);
-        private int count;
-
-        /** Adds an operation; {@code read} is null if its response has no key-values. */
-        public void add(@Nullable Read read) {
-            reads.add(read);
-            if (read != null) count++;
-        }
-
-        /** The number of operations that return key-values. */
-        public int count() {
-            return count;
-        }
-
-        public DeferredResponse build(MvccStore store, Message skeleton) {
-            return new DeferredResponse(store, skeleton, Collections.unmodifiableList(reads));
-        }
     }
 
     /**
