@@ -1,11 +1,12 @@
 package io.actd.persistence.wal;
 
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
 import io.actd.persistence.wal.SegmentReader.ReadResult.Valid;
 import io.actd.protocol.wal.HardStateRecord;
+import io.actd.protocol.wal.LogEntry;
 import io.actd.protocol.wal.SnapshotMarkRecord;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
@@ -42,26 +43,12 @@ final class RecordDecoder {
         return new SnapshotMetadata(message.getIndex(), message.getTerm(), Membership.of(voters, learners));
     }
 
-    /** Decoded by hand, because entries are most of a WAL: this copies the payload once and rejects unknown fields. */
     static Entry entry(Path segment, Valid record) throws IOException {
-        long type = 0;
-        long term = 0;
-        long index = 0;
-        var payload = Payload.EMPTY;
-        try {
-            var in = CodedInputStream.newInstance(record.data());
-            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-                switch (tag) {
-                    case 0x08 -> type = in.readInt64();
-                    case 0x10 -> term = in.readUInt64();
-                    case 0x18 -> index = in.readUInt64();
-                    case 0x22 -> payload = Payload.of(in.readByteArray());
-                    default -> throw corruption(segment, record, "entry has an unknown field");
-                }
-            }
-        } catch (InvalidProtocolBufferException e) {
-            throw corruption(segment, record, "entry does not parse: " + e.getMessage());
-        }
+        var message = message(segment, record, LogEntry.parser());
+        int type = message.getType().getNumber();
+        long term = message.getTerm();
+        long index = message.getIndex();
+        var payload = message.hasData() ? Payload.of(message.getData().toByteArray()) : Payload.EMPTY;
         if (term <= 0 || index <= 0) throw corruption(segment, record, "entry without term or index");
         if (type != 0 && type != 1) throw corruption(segment, record, "entry type " + type + " is not supported");
         // A bit flip in the record type can turn a hard state into a conf change without data.
@@ -72,7 +59,9 @@ final class RecordDecoder {
     static <M extends Message> M message(Path segment, Valid record, Parser<M> parser) throws IOException {
         M message;
         try {
-            message = parser.parseFrom(record.data());
+            var input = UnsafeByteOperations.unsafeWrap(record.data()).newCodedInput();
+            input.enableAliasing(true); // so that the payload of an entry is copied only once
+            message = parser.parseFrom(input);
         } catch (InvalidProtocolBufferException e) {
             throw corruption(segment, record, "record of type " + record.type() + " does not parse: " + e.getMessage());
         }

@@ -1,14 +1,11 @@
 package io.actd.persistence.mvcc.revision;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
-import com.google.protobuf.WireFormat;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
@@ -16,7 +13,6 @@ import java.io.UncheckedIOException;
  * corrupt.
  */
 public final class KeyValueDecoder {
-    private static final byte[] NO_KEY = new byte[0];
 
     private KeyValueDecoder() {}
 
@@ -33,39 +29,17 @@ public final class KeyValueDecoder {
 
     /** Decodes a record of bucket {@code key} without its value. */
     public static KeyChange change(byte[] recordKey, byte[] record) {
-        var key = NO_KEY;
-        int valueBytes = 0;
-        long createRevision = 0;
-        long version = 0;
-        long lease = 0;
-        try {
-            var input = CodedInputStream.newInstance(record);
-            for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
-                switch (WireFormat.getTagFieldNumber(tag)) {
-                    case KeyValue.KEY_FIELD_NUMBER -> key = input.readByteArray();
-                    case KeyValue.CREATE_REVISION_FIELD_NUMBER -> createRevision = input.readInt64();
-                    case KeyValue.VERSION_FIELD_NUMBER -> version = input.readInt64();
-                    case KeyValue.VALUE_FIELD_NUMBER -> {
-                        valueBytes = input.readRawVarint32();
-                        input.skipRawBytes(valueBytes);
-                    }
-                    case KeyValue.LEASE_FIELD_NUMBER -> lease = input.readInt64();
-                    default -> input.skipField(tag);
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        var kv = parse(record);
         int recordBytes = RevisionKeys.isTombstone(recordKey) ? 0 : record.length;
         return new KeyChange(
-                key,
+                kv.getKey().toByteArray(),
                 RevisionKeys.main(recordKey),
                 RevisionKeys.sub(recordKey),
                 recordBytes,
-                key.length + valueBytes,
-                createRevision,
-                version,
-                lease);
+                kv.getKey().size() + kv.getValue().size(),
+                kv.getCreateRevision(),
+                kv.getVersion(),
+                kv.getLease());
     }
 
     /** Returns the size of a record without its create revision and version, which only the key's history knows. */

@@ -33,7 +33,7 @@ public final class RevisionRecords {
 
     /** Returns the user's key in the value of a record, which is empty for the placeholder of {@link #bumpRevision}. */
     public static byte[] userKey(byte[] value) {
-        return KeyValueDecoder.change(RevisionKeys.start(0), value).key();
+        return KeyValueDecoder.parse(value).getKey().toByteArray();
     }
 
     /**
