@@ -4,35 +4,21 @@ package io.actd.requests.scheduler;
 public interface Requester {
     /** Returns a requester without a deadline that never goes away. */
     static Requester of(Flow flow) {
-        return new Requester() {
-            @Override
-            public Flow flow() {
-                return flow;
-            }
-
-            @Override
-            public long remainingNanos() {
-                return Long.MAX_VALUE;
-            }
-
-            @Override
-            public boolean isAbandoned() {
-                return false;
-            }
-
-            @Override
-            public void onDequeued(long waitedNanos) {}
-        };
+        return () -> flow;
     }
 
     Flow flow();
 
     /** Returns the time until the client's deadline; {@link Long#MAX_VALUE} if there is none. */
-    long remainingNanos();
+    default long remainingNanos() {
+        return Long.MAX_VALUE;
+    }
 
     /** Returns whether nobody waits for the response any more. */
-    boolean isAbandoned();
+    default boolean isAbandoned() {
+        return false;
+    }
 
     /** Records how long a task has been queued. */
-    void onDequeued(long waitedNanos);
+    default void onDequeued(long waitedNanos) {}
 }
