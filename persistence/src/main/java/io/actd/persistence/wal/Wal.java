@@ -165,11 +165,6 @@ public final class Wal implements AutoCloseable {
         }
     }
 
-    /** Returns the member and cluster that this WAL belongs to. */
-    public WalMetadata metadata() {
-        return metadata;
-    }
-
     /** Returns the content of the WAL at the time it was opened. */
     public WalRecovery recovered() {
         if (recovered == null) throw new IllegalStateException("the log has been replayed; open it again");

@@ -156,7 +156,7 @@ class WalCorruptionTest {
     void readMetadata_ignoresCorruptionAfterTheHeader() throws IOException {
         WalMetadata owner;
         try (var wal = fixture.create(SMALL)) {
-            owner = wal.metadata();
+            owner = wal.recovered().metadata();
             for (int i = 1; i <= 25; i++) wal.append(batch(new HardState(1, 7, i - 1), entry(1, i, 500)));
         }
         fixture.overwrite(first, 1024, new byte[512]);
