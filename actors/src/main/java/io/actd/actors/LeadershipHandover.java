@@ -13,6 +13,8 @@ import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Transfers leadership away from a member that is about to stop (spec OP-62), and then stops itself.
@@ -24,6 +26,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * <p>Limits: gives up after two election timeouts. On failure: stopped, like after a failed transfer.
  */
 final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandover.Command> {
+    private static final Logger log = LoggerFactory.getLogger(LeadershipHandover.class);
+
     sealed interface Command {}
 
     private record Progress(Set<Long> caughtUp) implements Command {}
@@ -49,7 +53,6 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
 
     private LeadershipHandover(ActorContext<Command> context, TimerScheduler<Command> timers, MemberFacade member) {
         super(context);
-        context.setLoggerName(LeadershipHandover.class); // otherwise the logger is named after the timer scheduler
         this.timers = timers;
         this.member = member;
 
@@ -92,7 +95,7 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
     }
 
     private Behavior<Command> giveUp(String reason) {
-        getContext().getLog().warn("leadership transfer failed: {}", reason);
+        log.warn("leadership transfer failed: {}", reason);
         return Behaviors.stopped();
     }
 
@@ -111,7 +114,6 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
     }
 
     private Behavior<Command> onTransferEnded(TransferEnded ended) {
-        var log = getContext().getLog();
         if (ended.outcome() instanceof Outcome.Failure failure) {
             log.warn("leadership transfer failed: {}", failure.error().text());
             candidates.remove(ended.transferee());

@@ -30,6 +30,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies committed entries in order, publishes their events and responds to the waiting clients.
@@ -41,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * An entry that needs damaged data waits for a repair or a snapshot (ADR 25). Any other failure fails the {@code RaftNode}.
  */
 public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
+    private static final Logger log = LoggerFactory.getLogger(Applier.class);
 
     /**
      * Small enough that buffered records are released before the garbage collector promotes them to the old generation.
@@ -174,7 +177,6 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             ApplierDependencies dependencies,
             ActorRef<Report> owner) {
         super(context);
-        context.setLoggerName(Applier.class); // otherwise Pekko names the logger after the timer
         this.dependencies = dependencies;
         this.owner = owner;
         this.timers = timers;
@@ -387,11 +389,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         owner.tell(new AppliedTo(state.appliedIndex(), membership));
         respondFromSnapshot();
         releaseReads();
-        getContext()
-                .getLog()
-                .atInfo()
-                .addKeyValue("snapshot-index", state.appliedIndex())
-                .log("applied snapshot"); // spec OP-89
+        log.atInfo().addKeyValue("snapshot-index", state.appliedIndex()).log("applied snapshot"); // spec OP-89
     }
 
     /** The snapshot has the results of the commands to which clients have attached a request ID. */

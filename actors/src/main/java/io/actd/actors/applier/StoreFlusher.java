@@ -27,6 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes the store to disk: flushes the write buffer for the {@link Applier}, removes compacted records, and saves checkpoints of
@@ -37,6 +38,8 @@ import org.slf4j.Logger;
  * and then deleted. Runs on the blocking dispatcher. A failure other than damage stops the member.
  */
 public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Command> {
+    private static final Logger log = LoggerFactory.getLogger(StoreFlusher.class);
+
     /** The messages of the flusher. */
     public sealed interface Command {}
 
@@ -121,7 +124,6 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
             Clock clock,
             MemberMetrics metrics) {
         super(context);
-        context.setLoggerName(StoreFlusher.class); // otherwise Pekko names the logger after the timer
         this.timers = timers;
         this.state = storage.state();
         this.stores = storage.stores();
@@ -161,7 +163,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
             // The key index was freed for a snapshot that is being loaded. All work continues on that store, once it is
             // installed.
         } catch (CorruptStoreException e) {
-            getContext().getLog().debug("the store has recorded its damage, and a snapshot will replace it", e);
+            log.debug("the store has recorded its damage, and a snapshot will replace it", e);
             if (cannotFlush()) releaseUpTo(Long.MAX_VALUE);
         }
         return this;
@@ -247,11 +249,10 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
 
     /** Closes the old store in a separate task, because this actor must not wait for slow readers. */
     private void onReplaced(Replaced replaced) {
-        var log = getContext().getLog();
         var name = currentName;
         // The snapshot may have taken the directory of a store that could not be loaded.
         if (!name.equals(replaced.name()))
-            getContext().getExecutionContext().execute(() -> remove(replaced.previous(), name, log));
+            getContext().getExecutionContext().execute(() -> remove(replaced.previous(), name));
         currentName = replaced.name();
         flushedIndex = 0;
         unflushedCompactionIndex = 0;
@@ -261,7 +262,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         startMaintenance();
     }
 
-    private void remove(StateMachine.LoadedStore previous, String name, Logger log) {
+    private void remove(StateMachine.LoadedStore previous, String name) {
         try {
             previous.close();
             stores.delete(name);
@@ -300,11 +301,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         if (!current.isFinished()) {
             timers.startSingleTimer(new RemoveBatch(), pacing.pause());
         } else {
-            getContext()
-                    .getLog()
-                    .atInfo()
-                    .addKeyValue("compact-revision", current.revision())
-                    .log("finished scheduled compaction");
+            log.atInfo().addKeyValue("compact-revision", current.revision()).log("finished scheduled compaction");
             metrics.compacted(clock.nanoTime() - compactionStartNanos, current.indexNanos());
             defragmentIfNeeded();
             scheduleCheckpoint();
@@ -321,7 +318,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
                     label,
                     ProgressReporter.Unit.REVISIONS,
                     state.store().space().recordCount(),
-                    getContext().getLog()::info);
+                    log::info);
         }
         progress.add(records);
     }
@@ -363,7 +360,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         defragmenting = false;
         if (failure != null
                 && !(failure instanceof BackendClosedException || failure.getCause() instanceof BackendClosedException))
-            getContext().getLog().warn("failed to defragment after compaction", failure);
+            log.warn("failed to defragment after compaction", failure);
         defragmentIfNeeded(); // also after a failure, because the store may have been replaced
     }
 }

@@ -17,6 +17,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Publishes this member's name and client URLs (spec M-2) and, on the leader, sets the cluster version (spec OP-53,
@@ -33,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>On failure: restarted. It then publishes everything again.
  */
 public final class AttributePublisher extends AbstractMatchingBehavior<AttributePublisher.Command> {
+    private static final Logger log = LoggerFactory.getLogger(AttributePublisher.class);
+
     /** Messages to this actor. */
     public sealed interface Command {}
 
@@ -78,7 +82,6 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
             MemberConfig config,
             Runnable onPublished) {
         super(context);
-        context.setLoggerName(AttributePublisher.class); // otherwise the logger is named after the timer scheduler
         this.member = member;
 
         this.config = config;
@@ -165,18 +168,14 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
         if (result.outcome() instanceof Outcome.Failure failure) {
             if (result.attempt() != attempt) return;
             publishing = false;
-            getContext()
-                    .getLog()
-                    .warn(
-                            "failed to publish local member to cluster through raft: {}",
-                            failure.error().text());
+            log.warn(
+                    "failed to publish local member to cluster through raft: {}",
+                    failure.error().text());
             return;
         }
         published = true;
         publishing = false;
-        getContext()
-                .getLog()
-                .atInfo()
+        log.atInfo()
                 .addKeyValue("local-member-id", Long.toHexString(config.self().getID()))
                 .addKeyValue(
                         "local-member-attributes",
@@ -218,9 +217,7 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
     private void onVersionSet(VersionSet result) {
         settingVersion = false;
         if (result.outcome() instanceof Outcome.Success) {
-            getContext()
-                    .getLog()
-                    .atInfo()
+            log.atInfo()
                     .addKeyValue("cluster-version", result.version())
                     .log(result.initial() ? "set initial cluster version" : "updated cluster version");
         }

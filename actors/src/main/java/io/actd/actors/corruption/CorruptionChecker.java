@@ -31,6 +31,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Schedules store comparisons and acts on their verdicts. {@link HashCollector} gathers the members' hashes,
@@ -46,6 +48,8 @@ import org.jspecify.annotations.Nullable;
  * <p>On failure: restarted. A running comparison is lost, but a corrupt store stays marked.
  */
 public final class CorruptionChecker extends AbstractMatchingBehavior<CorruptionChecker.Command> {
+    private static final Logger log = LoggerFactory.getLogger(CorruptionChecker.class);
+
     /** Messages to the checker. */
     public sealed interface Command {}
 
@@ -108,7 +112,6 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     private CorruptionChecker(
             ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
         super(context);
-        context.setLoggerName(CorruptionChecker.class); // otherwise the logger is named after the timer scheduler
         this.timers = timers;
         this.dependencies = dependencies;
         this.member = dependencies.member();
@@ -199,7 +202,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
             case Corrupt(Set<Long> members) -> onOutvoted(members, "hashes at " + comparison);
             case Undecided(Set<Long> members) -> onUndecided(members, comparison);
         }
-        getContext().getLog().info("finished peer corruption check"); // spec OP-102
+        log.info("finished peer corruption check"); // spec OP-102
         if (member.status().isLeader() && comparison.hasMajority() && comparison.votersAgree())
             alarmsOfFormerVoters().forEach(this::clearAlarm);
         // A compaction ran before this member's own hash was complete.
@@ -218,14 +221,14 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
             onOutvoted(mismatch.outvoted(), "revisions at " + mismatch);
         } else if (!timers.isTimerActive(RETRY_TIMER)) {
             // The next samples usually give a majority. Otherwise the hashes decide about an alarm.
-            getContext().getLog().error("found data inconsistency with peers; revisions at {}", mismatch);
+            log.error("found data inconsistency with peers; revisions at {}", mismatch);
             timers.startSingleTimer(RETRY_TIMER, Tick.COMPARE_STORES, RETRY_DELAY);
         }
     }
 
     private void onOutvoted(Set<Long> members, String evidence) {
         for (long corrupt : members) {
-            getContext().getLog().error("the data of member {} is corrupt; {}", MemberIds.hex(corrupt), evidence);
+            log.error("the data of member {} is corrupt; {}", MemberIds.hex(corrupt), evidence);
             if (corrupt == member.memberId()) markCorrupt();
             else
                 dependencies
@@ -238,7 +241,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     }
 
     private void onUndecided(Set<Long> members, HashComparison comparison) {
-        getContext().getLog().error("found data inconsistency with peers; hashes at {}", comparison);
+        log.error("found data inconsistency with peers; hashes at {}", comparison);
         // The alarm of spec OP-102 names one member, that of OP-103 none.
         boolean ofCompaction = comparison.revision() == lastComparedCompaction;
         boolean onlyReplicasDiffer = member.state().members().rules().hasReplicas() && comparison.votersAgree();
@@ -261,11 +264,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     }
 
     private void clearAlarm(AlarmMember alarm) {
-        getContext()
-                .getLog()
-                .info(
-                        "the voters have the same data; clearing alarm CORRUPT of {}",
-                        MemberIds.hex(alarm.getMemberID()));
+        log.info("the voters have the same data; clearing alarm CORRUPT of {}", MemberIds.hex(alarm.getMemberID()));
         proposeAlarm(AlarmAction.DEACTIVATE, alarm.getMemberID());
     }
 
@@ -299,7 +298,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         try {
             responder.step();
         } catch (UncheckedIOException e) {
-            getContext().getLog().error("failed to read the store while hashing it", e);
+            log.error("failed to read the store while hashing it", e);
             responder.failAll();
             return;
         }

@@ -14,6 +14,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Does in the background what a start leaves out. It first loads the pointers of one store into memory. It then runs a {@link Scrub}
@@ -23,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * the scrub continues near its last position.
  */
 final class Scrubber extends AbstractMatchingBehavior<Scrubber.Command> {
+    private static final Logger log = LoggerFactory.getLogger(Scrubber.class);
+
     enum Command {
         LOAD_POINTERS,
         STEP,
@@ -49,7 +53,6 @@ final class Scrubber extends AbstractMatchingBehavior<Scrubber.Command> {
     private Scrubber(
             ActorContext<Command> context, TimerScheduler<Command> timers, MvccStore store, Environment environment) {
         super(context);
-        context.setLoggerName(Scrubber.class); // otherwise Pekko names the logger after the timer
         this.timers = timers;
         this.store = store;
         this.backend = store.backend().stored();
@@ -98,9 +101,7 @@ final class Scrubber extends AbstractMatchingBehavior<Scrubber.Command> {
             if (target == null) return;
             scrub = new Scrub(backend, target, environment.disk());
             passIsDue = false;
-            getContext()
-                    .getLog()
-                    .atInfo()
+            log.atInfo()
                     .addKeyValue("bytes", store.space().sizeInUseBytes())
                     .log("verifying the store in the background");
         }
@@ -110,9 +111,7 @@ final class Scrubber extends AbstractMatchingBehavior<Scrubber.Command> {
             timers.startSingleTimer(Command.STEP, Comparators.min(pause, MAX_PAUSE));
             return;
         }
-        getContext()
-                .getLog()
-                .atInfo()
+        log.atInfo()
                 .addKeyValue("damaged-records", store.damage().recordCount())
                 .log("verified the checksums of all records in the store");
         scrub = null;

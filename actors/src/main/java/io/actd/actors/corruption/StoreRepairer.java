@@ -27,6 +27,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Acts on the damage that the store has found, and supplies the peers with the records that they ask for (ADR 25).
@@ -38,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  * dispatcher of its own. On failure: restarted with its child, the {@link Scrubber}. The store remembers the damage.
  */
 public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.Command> {
+    private static final Logger log = LoggerFactory.getLogger(StoreRepairer.class);
+
     /** What an operator can do about damage that no member can repair. */
     public static final String ADVICE =
             "restore a backup, or stop the member and run \"actdutl salvage --data-dir DIR --output-dir NEW_DIR\"";
@@ -111,7 +115,6 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
     /** Each instance looks after one store. */
     private StoreRepairer(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
         super(context);
-        context.setLoggerName(StoreRepairer.class); // otherwise Pekko names the logger after the timer
         var environment = dependencies.environment();
         this.timers = timers;
         this.dependencies = dependencies;
@@ -142,7 +145,7 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
                 case AskVoters ask -> askVoters();
             }
         } catch (BackendClosedException | CorruptStoreException e) {
-            getContext().getLog().debug("the store was replaced, or has recorded further damage", e);
+            log.debug("the store was replaced, or has recorded further damage", e);
         }
         return this;
     }
@@ -156,8 +159,7 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
     }
 
     private StoreRepairer onStoreReplaced() {
-        if (damage.corruption() != null)
-            getContext().getLog().info("replaced the corrupt local store with the leader's snapshot");
+        if (damage.corruption() != null) log.info("replaced the corrupt local store with the leader's snapshot");
         timers.cancelAll();
         getContext().unwatch(scrubber);
         getContext().stop(scrubber);
@@ -199,12 +201,10 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
         if (++roundsWithoutSource == MAX_ROUNDS_WITHOUT_SOURCE) {
             damage.setAbandoned(null);
             if (reason != null)
-                getContext()
-                        .getLog()
-                        .error(
-                                "local store is damaged: {}; no other voter with an intact store responds. If there is none, {}",
-                                reason,
-                                ADVICE);
+                log.error(
+                        "local store is damaged: {}; no other voter with an intact store responds. If there is none, {}",
+                        reason,
+                        ADVICE);
         }
         timers.startSingleTimer(AskVoters.INSTANCE, dependencies.electionTimeout());
         var self = getContext().getSelf();
@@ -234,11 +234,9 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
 
         if (member.status().isLeader())
             member.listener().onEvent(new MemberEvent.TransferStarted(TransferReason.CORRUPT_STORE));
-        getContext()
-                .getLog()
-                .error(
-                        "local store is corrupt: {}; serving no clients until the leader's snapshot replaces it. If no other voter has an intact store, {}",
-                        damage.corruption(),
-                        ADVICE);
+        log.error(
+                "local store is corrupt: {}; serving no clients until the leader's snapshot replaces it. If no other voter has an intact store, {}",
+                damage.corruption(),
+                ADVICE);
     }
 }

@@ -29,6 +29,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Announces this member to its peers about twice per election timeout, with its version (spec OP-53), its peer URLs and its {@link Delays}.
@@ -39,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * On failure: restarted, and measures anew.
  */
 public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.Command> {
+    private static final Logger log = LoggerFactory.getLogger(HealthMonitor.class);
+
     // The following times are multiples of the election timeout.
 
     /** For how long a member leads after the first handover in the cluster. The time doubles with each further one. */
@@ -113,7 +117,6 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
 
     private HealthMonitor(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
         super(context);
-        context.setLoggerName(HealthMonitor.class); // otherwise Pekko names the logger after the timer
         this.timers = timers;
         this.dependencies = dependencies;
         this.member = dependencies.member();
@@ -198,16 +201,13 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
         followedNanos = now;
         failedTransferee = handover.to().id();
         failedHandovers++;
-        getContext()
-                .getLog()
-                .atWarn()
+        log.atWarn()
                 .addKeyValue("transferee-member-id", MemberIds.hex(handover.to().id()))
                 .addKeyValue("delays", describe(policy.own()))
                 .addKeyValue("transferee-delays", describe(handover.to().health()))
                 .log(
                         "this member hands over the leadership, because {}",
                         handover.reason().text());
-        var log = getContext().getLog();
         member.transferLeadership(handover.to().id(), handover.reason(), outcome -> {
             if (outcome instanceof Outcome.Failure) log.warn("failed to hand over the leadership in time");
         });
@@ -267,7 +267,6 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
                                 ? HUNG_AFTER * timeoutNanos
                                 : config.requestTimeout().toNanos());
         boolean changed = !Objects.equals(before.degradation(), found);
-        var log = getContext().getLog();
         if (hung && !before.hung()) log.error("the store of this member hangs");
         if (changed && found == null) log.info("this member no longer sends its clients to the other members");
         if (changed && found != null)

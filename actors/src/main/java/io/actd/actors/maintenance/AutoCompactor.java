@@ -17,6 +17,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Proposes compactions automatically on the leader (spec C-7, OP-93). It retains either a number of revisions,
@@ -29,6 +31,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * <p>On failure: restarted. The samples are lost, so the next periodic compaction runs one retention period later.
  */
 public final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command> {
+    private static final Logger log = LoggerFactory.getLogger(AutoCompactor.class);
+
     /** Messages to this actor. */
     public sealed interface Command {}
 
@@ -92,7 +96,6 @@ public final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.
 
     private AutoCompactor(ActorContext<Command> context, MemberApi member, Clock clock, Schedule schedule) {
         super(context);
-        context.setLoggerName(AutoCompactor.class); // otherwise the logger is named after the timer scheduler
         this.member = member;
         this.clock = clock;
         this.schedule = schedule;
@@ -121,11 +124,7 @@ public final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.
     private void propose(long revision) {
         proposed = true;
         proposedAtNanos = clock.nanoTime();
-        getContext()
-                .getLog()
-                .atInfo()
-                .addKeyValue("revision", revision)
-                .log("starting auto {} compaction", schedule.mode());
+        log.atInfo().addKeyValue("revision", revision).log("starting auto {} compaction", schedule.mode());
         var request = InternalRaftRequest.newBuilder()
                 .setCompaction(CompactionRequest.newBuilder().setRevision(revision));
         var self = getContext().getSelf();
@@ -139,7 +138,6 @@ public final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.
                 || completed.outcome().equals(Outcome.failure(EtcdError.COMPACTED));
         if (done) compactedTo = completed.revision();
         ticksUntilDue = done ? schedule.periodTicks() : 0;
-        var log = getContext().getLog();
         (done ? log.atInfo() : log.atWarn())
                 .addKeyValue("revision", completed.revision())
                 .addKeyValue("took", Duration.ofNanos(clock.nanoTime() - proposedAtNanos))

@@ -31,6 +31,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Monitors the free space on the disks of the store and the WAL. Near the reserve it frees what this member does not need.
@@ -52,6 +54,8 @@ import org.jspecify.annotations.Nullable;
  * dispatcher.
  */
 public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> {
+    private static final Logger log = LoggerFactory.getLogger(SpaceMonitor.class);
+
     /** Messages to this actor. */
     public sealed interface Command {}
 
@@ -119,7 +123,6 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
             Storage storage,
             Consumer<@Nullable SpaceShortage> onChecked) {
         super(context);
-        context.setLoggerName(SpaceMonitor.class); // otherwise the logger is named after the timer scheduler
         this.member = member;
         this.config = config;
         this.storage = storage;
@@ -166,7 +169,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
         lowOnSpace = wasLow ? space.missingFor(0) > 0 : space.spareBytes() < 0;
         leftBehind &= lowOnSpace;
         if (lowOnSpace && !wasLow) logLowSpace(space);
-        if (wasLow && !lowOnSpace) getContext().getLog().info("free disk space is above the reserve again");
+        if (wasLow && !lowOnSpace) log.info("free disk space is above the reserve again");
         if (lowOnSpace && !member.isLearner()) pollVoters(space);
         else react(space, member.isLearner());
     }
@@ -226,7 +229,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
                 && member.state().membership().isVoter(member.memberId());
         if ((diskFull || heapFull) && !proposing && member.status().hasLeader() && !NoSpaceAlarm.isRaised(member)) {
             if (heapFull) NoSpaceAlarm.logHeapFull(member);
-            else getContext().getLog().warn("the disk is nearly full; raising alarm");
+            else log.warn("the disk is nearly full; raising alarm");
             propose(NoSpaceAlarm.of(member, member));
         }
         clearIfRecovered(dispensable || space.missingFor(0) == 0);
@@ -263,9 +266,9 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
 
     private void report(@Nullable SpaceShortage shortage) {
         var before = member.serviceStatus().shortage();
-        if (shortage == null && before != null) getContext().getLog().info("this member serves clients again");
+        if (shortage == null && before != null) log.info("this member serves clients again");
         if (shortage != null && (before == null || !before.cause().equals(shortage.cause())))
-            getContext().getLog().warn("this member serves no clients, because {}", shortage.reason());
+            log.warn("this member serves no clients, because {}", shortage.reason());
         onChecked.accept(shortage);
     }
 
@@ -286,9 +289,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
                 || !member.status().hasLeader()) return;
         ticksWithRoom = 0;
         long memberId = clearable.orElseThrow();
-        getContext()
-                .getLog()
-                .atInfo()
+        log.atInfo()
                 .addKeyValue("member-id", MemberIds.hex(memberId))
                 .log("there is space again; clearing alarm NOSPACE");
         propose(member.alarmCommand(AlarmRequest.AlarmAction.DEACTIVATE, memberId, AlarmType.NOSPACE));
@@ -313,9 +314,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
     }
 
     private void logLowSpace(DiskSpace space) {
-        getContext()
-                .getLog()
-                .atWarn()
+        log.atWarn()
                 .addKeyValue("path", space.directory())
                 .addKeyValue("usable-bytes", space.usableBytes())
                 .addKeyValue("reserve-bytes", space.reserveBytes())

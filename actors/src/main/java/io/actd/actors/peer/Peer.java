@@ -27,6 +27,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the connections to one peer, and tells its two {@link PeerChannel}s which to use (ADR 15). Each uses the oldest connection of its
@@ -41,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * A timeout proves nothing. On failure: restarted, with new connections.
  */
 final class Peer extends AbstractMatchingBehavior<Peer.Command> {
+    private static final Logger log = LoggerFactory.getLogger(Peer.class);
+
     private static final List<ChannelType> TYPES = List.of(ChannelType.STREAM, ChannelType.PIPELINE);
     private static final Duration REDIAL_DELAY = Duration.ofMillis(200);
 
@@ -123,7 +127,6 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
             PeerContext peers,
             TcpTransport transport) {
         super(context);
-        context.setLoggerName(Peer.class);
         this.id = id;
         this.timers = timers;
         this.urls = urls;
@@ -261,9 +264,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
                 });
         if (connection.type == ChannelType.STREAM
                 && connections(ChannelType.STREAM).isEmpty()) {
-            getContext()
-                    .getLog()
-                    .atInfo()
+            log.atInfo()
                     .addKeyValue("remote-peer-id", Long.toHexString(id))
                     .log("established TCP streaming connection with remote peer");
             transport.onConnected(connection.remote);
@@ -304,9 +305,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         peers.listener().onUnreachable(id);
         if (connection.type != ChannelType.STREAM
                 || !connections(ChannelType.STREAM).isEmpty()) return;
-        getContext()
-                .getLog()
-                .atWarn()
+        log.atWarn()
                 .addKeyValue("remote-peer-id", Long.toHexString(id))
                 .addKeyValue("error", connection.error())
                 .log("lost TCP streaming connection with remote peer");

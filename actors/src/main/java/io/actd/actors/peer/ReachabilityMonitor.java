@@ -23,6 +23,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts the {@link PekkoCluster} once the member has a peer and a leader, keeps it in the Pekko cluster of the Raft leader, and reports its
@@ -37,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Senders: {@link TcpTransport}, Pekko Cluster and its timers. On failure: restarted, with a new actor system.
  */
 final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMonitor.Command> {
+    private static final Logger log = LoggerFactory.getLogger(ReachabilityMonitor.class);
+
     /** Limits how often the time outside the leader's cluster doubles. */
     private static final int MAX_DOUBLINGS = 6;
 
@@ -104,7 +108,6 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
             PeerContext peers,
             Known known) {
         super(context);
-        context.setLoggerName(ReachabilityMonitor.class); // otherwise the logger is named after the timer scheduler
         this.selfId = peers.self().memberId();
         this.timers = timers;
         this.pekko = pekko;
@@ -137,8 +140,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
             case StayedUnreachable stayed -> onStayedUnreachable(stayed.node());
             case StayedOutside stayed -> onStayedOutside();
             case StayedAlone stayed -> onStayedAlone();
-            case GaveUp gaveUp ->
-                getContext().getLog().error("Pekko Cluster keeps failing; this member continues without it");
+            case GaveUp gaveUp -> log.error("Pekko Cluster keeps failing; this member continues without it");
         }
         if (node == null) publish(Reachability.NONE);
         else update(node);
@@ -195,7 +197,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
 
     private void onStayedUnreachable(UniqueAddress suspect) {
         if (node == null) return;
-        getContext().getLog().info("downing {} in Pekko Cluster: it stays unreachable", suspect.address());
+        log.info("downing {} in Pekko Cluster: it stays unreachable", suspect.address());
         node.down(suspect);
     }
 
@@ -322,11 +324,6 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
     private void report(long peer, boolean reachable) {
         metrics.reachable(peer, reachable);
         if (!reachability.joined() && !reachable) return; // says nothing about the peer
-        getContext()
-                .getLog()
-                .info(
-                        "member {} is {} in Pekko Cluster",
-                        Long.toHexString(peer),
-                        reachable ? "reachable" : "unreachable");
+        log.info("member {} is {} in Pekko Cluster", Long.toHexString(peer), reachable ? "reachable" : "unreachable");
     }
 }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks that the leader sends heartbeats on time (spec OP-105) and measures their round-trip time. Only the oldest
@@ -14,6 +15,8 @@ import org.slf4j.Logger;
  * slow.
  */
 final class HeartbeatMonitor {
+    private static final Logger log = LoggerFactory.getLogger(HeartbeatMonitor.class);
+
     /** A heartbeat is late after this many intervals. */
     private static final int LATE_INTERVALS = 2;
 
@@ -32,20 +35,18 @@ final class HeartbeatMonitor {
     private final Map<Long, PeerTiming> peers = new HashMap<>();
     private final MemberMetrics metrics;
     private final Clock clock;
-    private final Logger log;
     private final long lateNanos;
     private final long lostNanos;
 
     /**
-     * Creates a monitor that reports to {@code metrics} and {@code log}.
+     * Creates a monitor that reports to {@code metrics}.
      *
      * @param interval time between two heartbeats
      * @param lossTimeout time after which a heartbeat without a response counts as lost
      */
-    HeartbeatMonitor(MemberMetrics metrics, Clock clock, Logger log, Duration interval, Duration lossTimeout) {
+    HeartbeatMonitor(MemberMetrics metrics, Clock clock, Duration interval, Duration lossTimeout) {
         this.metrics = metrics;
         this.clock = clock;
-        this.log = log;
         this.lateNanos = LATE_INTERVALS * interval.toNanos();
         this.lostNanos = lossTimeout.toNanos();
     }

@@ -4,6 +4,7 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.raft.Membership;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Shortens the first election timeout after startup. Once two voting peers are connected and there is still no leader,
@@ -11,6 +12,8 @@ import org.slf4j.Logger;
  * {@code --initial-election-tick-advance}).
  */
 final class InitialTickAdvance {
+    private static final Logger log = LoggerFactory.getLogger(InitialTickAdvance.class);
+
     /** Ticks left of the election timeout, in which an existing leader can still send heartbeats. */
     private static final int REMAINING_TICKS = 2;
 
@@ -18,7 +21,6 @@ final class InitialTickAdvance {
     private static final long WINDOW_NANOS = 5_000_000_000L;
 
     private final PeerConnections connections;
-    private final Logger log;
     private final long self;
     private final int advanceTicks;
     private int ticksLeft;
@@ -29,21 +31,19 @@ final class InitialTickAdvance {
      * @param advanceTicks ticks to skip, 0 to disable
      * @param windowTicks ticks after startup during which the timeout may be shortened
      */
-    InitialTickAdvance(PeerConnections connections, Logger log, long self, int advanceTicks, int windowTicks) {
+    InitialTickAdvance(PeerConnections connections, long self, int advanceTicks, int windowTicks) {
         this.connections = connections;
-        this.log = log;
         this.self = self;
         this.advanceTicks = advanceTicks;
         this.ticksLeft = advanceTicks > 0 ? windowTicks : 0;
     }
 
-    static InitialTickAdvance of(RaftNodeDependencies dependencies, Logger log) {
+    static InitialTickAdvance of(RaftNodeDependencies dependencies) {
         var config = dependencies.config();
         int advanceTicks =
                 config.initialTickAdvance() ? Math.max(0, dependencies.raft().electionTicks() - REMAINING_TICKS) : 0;
         int windowTicks = Math.toIntExact(WINDOW_NANOS / config.heartbeat().toNanos());
-        return new InitialTickAdvance(
-                dependencies.connections(), log, dependencies.memberId(), advanceTicks, windowTicks);
+        return new InitialTickAdvance(dependencies.connections(), dependencies.memberId(), advanceTicks, windowTicks);
     }
 
     /** Returns the number of extra ticks to feed with the current one. Positive at most once. */

@@ -37,7 +37,7 @@ final class LeaderBehavior extends RoleBehavior {
         this.senders =
                 new SnapshotSenders<>(context, dependencies.snapshots(), driver.transferIds, RaftNode.FromSender::new);
         this.heartbeats = new HeartbeatMonitor(
-                dependencies.metrics(), clock, context.getLog(), config.heartbeat(), config.electionTimeout());
+                dependencies.metrics(), clock,  config.heartbeat(), config.electionTimeout());
         this.notifier =
                 new CommitNotifier(clock, super::send, () -> self.tell(RaftNode.CommitNotificationDue.INSTANCE));
         dependencies.applier().lessor().tell(new Lessor.Promoted(driver.status().term()));

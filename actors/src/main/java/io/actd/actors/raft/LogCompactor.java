@@ -5,16 +5,18 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.raft.Event;
 import io.actd.raft.SnapshotMetadata;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Decides when applied entries are dropped from memory and when a snapshot record is written to the WAL. */
 final class LogCompactor {
+    private static final Logger log = LoggerFactory.getLogger(LogCompactor.class);
+
     /** Startup reads all entries after the last snapshot record into memory, so their bytes are bounded too. */
     private static final long MAX_BYTES_BETWEEN_SNAPSHOTS = 4 << 20;
 
     private final MemberConfig config;
     private final WalQueue wal;
     private final MemoryBudgets.Pool memory;
-    private final Logger log;
 
     /** Index of the last snapshot record, written or queued. */
     private long snapshotIndex;
@@ -22,11 +24,10 @@ final class LogCompactor {
     /** Large entries cause many snapshot records per second, so not all of them are logged. */
     private long loggedSnapshotIndex;
 
-    LogCompactor(MemberConfig config, WalQueue wal, MemoryBudgets.Pool memory, Logger log) {
+    LogCompactor(MemberConfig config, WalQueue wal, MemoryBudgets.Pool memory) {
         this.config = config;
         this.wal = wal;
         this.memory = memory;
-        this.log = log;
     }
 
     /** Records that the log starts after this snapshot, which was recovered or installed. */

@@ -56,18 +56,17 @@ final class RaftDriver {
             ActorRef<Applier.Command> applier) {
         var config = dependencies.config();
         var environment = dependencies.environment();
-        var log = context.getLog();
         this.context = context;
         this.dependencies = dependencies;
         this.applier = applier;
         this.wal = new WalQueue(walWriter, dependencies.walTimer());
         this.requests = new ClientRequests(dependencies);
         this.effects = new EffectExecutor(context, dependencies, requests, wal, applier);
-        this.publisher = new StatusPublisher(dependencies.memberId(), dependencies.onStatus(), log);
-        this.compactor = new LogCompactor(config, wal, environment.memory().of(LogMemory.ENTRIES), log);
+        this.publisher = new StatusPublisher(dependencies.memberId(), dependencies.onStatus());
+        this.compactor = new LogCompactor(config, wal, environment.memory().of(LogMemory.ENTRIES));
         this.transferIds = SnapshotSenders.newTransferIds(environment.clock());
 
-        this.tickAdvance = InitialTickAdvance.of(dependencies, log);
+        this.tickAdvance = InitialTickAdvance.of(dependencies);
         this.tickCoalescer = new TickCoalescer(environment.clock(), config.heartbeat());
         this.role = new FollowerBehavior(context, this);
     }

@@ -5,18 +5,19 @@ import io.actd.raft.Raft;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Publishes the Raft core's role, leader, term and commit index whenever they change, and logs role changes. */
 final class StatusPublisher {
+    private static final Logger log = LoggerFactory.getLogger(StatusPublisher.class);
+
     private final String memberId;
     private final Consumer<RaftStatus> listener;
-    private final Logger log;
     private RaftStatus status = RaftStatus.STARTING;
 
-    StatusPublisher(long memberId, Consumer<RaftStatus> listener, Logger log) {
+    StatusPublisher(long memberId, Consumer<RaftStatus> listener) {
         this.memberId = Long.toHexString(memberId);
         this.listener = listener;
-        this.log = log;
     }
 
     RaftStatus status() {

@@ -10,9 +10,9 @@ import java.io.IOException;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads entries from the WAL that a peer needs and the leader no longer has in memory.
@@ -21,34 +21,31 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * entries cannot be read, the response is empty and the leader sends a snapshot instead. Runs on the blocking
  * dispatcher.
  */
-public final class WalReader extends AbstractMatchingBehavior<WalReader.Read> {
+public final class WalReader {
+    private static final Logger log = LoggerFactory.getLogger(WalReader.class);
+
     /** Reads the requested entries. Always gets exactly one response. */
     public record Read(Effect.ReadLog request, ActorRef<Event.LogRead> replyTo) {}
 
-    private final WalEntryReader log;
-
-    private WalReader(ActorContext<Read> context, Wal wal) {
-        super(context);
-        this.log = new WalEntryReader(wal);
-    }
+    private WalReader() {}
 
     /** Creates the reader, which must be spawned on the blocking dispatcher. */
     public static Behavior<Read> create(Wal wal) {
-        return Behaviors.setup(context -> new WalReader(context, wal));
+        return Behaviors.setup(context -> {
+            var reader = new WalEntryReader(wal);
+            return Behaviors.receiveMessage(read -> {
+                read.replyTo().tell(read(reader, read.request()));
+                return Behaviors.same();
+            });
+        });
     }
 
-    @Override
-    public Behavior<Read> onMessage(Read read) {
-        read.replyTo().tell(read(read.request()));
-        return this;
-    }
-
-    private Event.LogRead read(Effect.ReadLog request) {
+    private static Event.LogRead read(WalEntryReader reader, Effect.ReadLog request) {
         try {
-            var result = log.read(request.fromIndex(), request.toIndex(), request.maxBytes());
+            var result = reader.read(request.fromIndex(), request.toIndex(), request.maxBytes());
             return new Event.LogRead(request.peer(), result.previous(), result.entries());
         } catch (IOException | CorruptWalException e) {
-            getContext().getLog().warn("failed to read WAL entries from index {}", request.fromIndex(), e);
+            log.warn("failed to read WAL entries from index {}", request.fromIndex(), e);
             return new Event.LogRead(request.peer(), EntryId.ZERO, List.of());
         }
     }

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Heartbeats every 100 ms, an election timeout of a second (spec OP-105; operations.md §8.1, §8.3). */
 class HeartbeatMonitorTest {
@@ -26,12 +25,8 @@ class HeartbeatMonitorTest {
             reported.add("late");
         }
     };
-    private final HeartbeatMonitor heartbeats = new HeartbeatMonitor(
-            metrics,
-            clock,
-            LoggerFactory.getLogger(HeartbeatMonitorTest.class),
-            Duration.ofMillis(100),
-            Duration.ofSeconds(1));
+    private final HeartbeatMonitor heartbeats =
+            new HeartbeatMonitor(metrics, clock, Duration.ofMillis(100), Duration.ofSeconds(1));
 
     private void sentTo(long peer, long at) {
         clock.set(Duration.ofMillis(at));

@@ -10,7 +10,6 @@ import io.actd.raft.Membership;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /**
  * An election timeout has ten ticks, of which eight are skipped (spec operations.md §2.1,
@@ -25,8 +24,7 @@ class InitialTickAdvanceTest {
     private final InitialTickAdvance tickAdvance = tickAdvance(8);
 
     private InitialTickAdvance tickAdvance(int advance) {
-        return new InitialTickAdvance(
-                connections, LoggerFactory.getLogger(InitialTickAdvanceTest.class), 1, advance, 50);
+        return new InitialTickAdvance(connections, 1, advance, 50);
     }
 
     private void connect(long... peers) {
