@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  * <p>Each handler returns the member's next role, which is often the same object. A replaced role object is never
  * reused, so it lives for one term at most.
  */
-sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
+sealed interface Role permits Follower, Candidate, Leader {
     RaftState state();
 
     RoleName name();
@@ -64,7 +64,7 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
             return this;
         }
         return state().config().preVote()
-                ? PreCandidate.startPreVote(state())
+                ? Candidate.startPreVote(state())
                 : Candidate.startElection(state(), false);
     }
 
