@@ -5,7 +5,6 @@ import io.actd.raft.Effect.RoleName;
 import io.actd.raft.invariant.Invariant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The leader role (§5.3, §8): accepts proposals, replicates the log, advances the commit index and confirms reads. */
@@ -14,7 +13,7 @@ final class Leader implements Role {
     private static final int MAX_TRANSFER_TIMEOUTS = 4;
 
     private final RaftState state;
-    private final Replication replication;
+    final Replication replication;
     private final ReadIndexQueue reads = new ReadIndexQueue();
 
     /** Index of this term's no-op entry. Once it is committed, so is every earlier entry (§8). */
@@ -354,7 +353,9 @@ final class Leader implements Role {
         if (to == state.self()) {
             state.report(new Effect.TransferEnded(to, true));
         } else if (to != 0
-                && (!state.membership().isVoter(to) || replication.isReceivingSnapshot(to) || hasLostStore(to))) {
+                && (!state.membership().isVoter(to)
+                        || replication.isReceivingSnapshot(to)
+                        || replication.hasLostStore(to))) {
             state.report(new Effect.TransferEnded(to, false));
         } else if (to != 0) {
             transferTo = to;
@@ -384,47 +385,7 @@ final class Leader implements Role {
         waiting.forEach(this::onProposal);
     }
 
-    // ---- peers and membership
-
-    @Override
-    public OptionalLong matchIndex(long member) {
-        return state.membership().contains(member)
-                ? OptionalLong.of(replication.matchIndex(member))
-                : OptionalLong.empty();
-    }
-
-    @Override
-    public void onPeerUnreachable(long peer) {
-        replication.onUnreachable(peer);
-    }
-
-    @Override
-    public long retainAfterIndex() {
-        return replication.retainAfterIndex();
-    }
-
-    @Override
-    public boolean mayNeedSnapshot(long peer) {
-        return replication.mayNeedSnapshot(peer);
-    }
-
-    boolean hasLostStore(long peer) {
-        return replication.hasLostStore(peer);
-    }
-
-    void onSuccessorsRanked(List<Long> voters) {
-        replication.setSuccessors(voters);
-    }
-
-    @Override
-    public void onLogRead(Event.LogRead read) {
-        replication.onLogRead(read);
-    }
-
-    @Override
-    public void onSnapshotSent(Event.SnapshotSent sent) {
-        replication.onSnapshotSent(sent);
-    }
+    // ---- membership
 
     @Override
     public Role onMembershipChanged() {

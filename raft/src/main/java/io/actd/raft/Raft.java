@@ -5,6 +5,7 @@ import io.actd.raft.Message.RequestVote;
 import io.actd.raft.Message.RequestVoteResponse;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -53,17 +54,15 @@ public final class Raft {
             case Event.Compact compact -> {
                 saveCommit =
                         true; // a snapshot record is valid only if the saved commit index has reached it (spec FM-29)
-                state.compact(compact, role.retainAfterIndex());
+                state.compact(compact, retainAfterIndex());
             }
-            case Event.LogRead read -> role.onLogRead(read);
+            case Event.LogRead read -> ifLeading(peers -> peers.onLogRead(read));
             case Event.Campaign campaign -> become(role.campaign());
             case Event.TransferLeadership transfer -> become(role.transferLeadership(transfer.to()));
-            case Event.PeerUnreachable unreachable -> role.onPeerUnreachable(unreachable.peer());
+            case Event.PeerUnreachable unreachable -> ifLeading(peers -> peers.onUnreachable(unreachable.peer()));
             case Event.PeerDown down -> onPeerDown(down);
-            case Event.SuccessorsRanked ranked -> {
-                if (role instanceof Leader leader) leader.onSuccessorsRanked(ranked.voters());
-            }
-            case Event.SnapshotSent sent -> role.onSnapshotSent(sent);
+            case Event.SuccessorsRanked ranked -> ifLeading(peers -> peers.setSuccessors(ranked.voters()));
+            case Event.SnapshotSent sent -> ifLeading(peers -> peers.onSnapshotSent(sent));
             case Event.SnapshotInstalled installed -> {
                 saveCommit = true;
                 state.onSnapshotInstalled(installed.snapshot());
@@ -81,7 +80,12 @@ public final class Raft {
         return state.finish(role, saveCommit);
     }
 
-    private void onPeerDown(Event.PeerDown down) {
+    /** Only the leader tracks its peers. */
+private void ifLeading(Consumer<Replication> action) {
+if (role instanceof Leader leader) action.accept(leader.replication);
+}
+
+private void onPeerDown(Event.PeerDown down) {
         if (role instanceof Follower follower
                 && follower.leader() == down.peer()
                 && state.config().preVote()) {
@@ -250,7 +254,7 @@ public final class Raft {
 
     /** Active peers still need the entries after this index; {@link Long#MAX_VALUE} if none does. */
     public long retainAfterIndex() {
-        return role.retainAfterIndex();
+        return role instanceof Leader leader ? leader.replication.retainAfterIndex() : Long.MAX_VALUE;
     }
 
     /** Bytes of the in-memory log. */
@@ -273,17 +277,17 @@ public final class Raft {
      * the leader.
      */
     public OptionalLong matchIndex(long member) {
-        return role.matchIndex(member);
+        return role instanceof Leader leader && state.membership().contains(member) ? OptionalLong.of(leader.replication.matchIndex(member)) : OptionalLong.empty();
     }
 
     /** True if this member leads, and an entry that it appends now may reach {@code peer} only as part of a snapshot. */
     public boolean mayNeedSnapshot(long peer) {
-        return role.mayNeedSnapshot(peer);
+        return role instanceof Leader leader && leader.replication.mayNeedSnapshot(peer);
     }
 
     /** True if this member leads, and {@code peer} has reported that it has lost its store. */
     public boolean hasLostStore(long peer) {
-        return role instanceof Leader leader && leader.hasLostStore(peer);
+        return role instanceof Leader leader && leader.replication.hasLostStore(peer);
     }
 
     /** True from {@link Event.StoreLost} until the store is replaced or recovered. */

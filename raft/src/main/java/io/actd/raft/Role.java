@@ -6,7 +6,6 @@ import io.actd.raft.Effect.RoleName;
 import io.actd.raft.Message.RequestVote;
 import io.actd.raft.Message.RequestVoteResponse;
 import java.util.List;
-import java.util.OptionalLong;
 
 /**
  * One of the roles of §5.1, with its own state and event handlers. Behavior that several roles share is implemented
@@ -63,9 +62,7 @@ sealed interface Role permits Follower, Candidate, Leader {
         if (!state().mayCampaign() || state().isCampaignPostponed()) {
             return this;
         }
-        return state().config().preVote()
-                ? Candidate.startPreVote(state())
-                : Candidate.startElection(state(), false);
+        return state().config().preVote() ? Candidate.startPreVote(state()) : Candidate.startElection(state(), false);
     }
 
     /** Returns a follower of {@code leader} in the current term; 0 means that the leader is unknown. */
@@ -79,30 +76,6 @@ sealed interface Role permits Follower, Candidate, Leader {
             state().report(new Effect.TransferEnded(to, false));
         }
         return this;
-    }
-
-    /** Empty unless this member is the leader. */
-    default OptionalLong matchIndex(long member) {
-        return OptionalLong.empty();
-    }
-
-    /** Only the leader tracks its peers. */
-    default void onPeerUnreachable(long peer) {}
-
-    /** Only the leader reads entries for its peers. */
-    default void onLogRead(Event.LogRead read) {}
-
-    /** Only the leader sends snapshots. */
-    default void onSnapshotSent(Event.SnapshotSent sent) {}
-
-    /** Peers need the entries after this index. Only the leader retains entries for them. */
-    default long retainAfterIndex() {
-        return Long.MAX_VALUE;
-    }
-
-    /** See {@link Raft#mayNeedSnapshot}. */
-    default boolean mayNeedSnapshot(long peer) {
-        return false;
     }
 
     /** Called after a snapshot is installed, which a follower acknowledges to its leader. */
