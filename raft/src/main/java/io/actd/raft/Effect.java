@@ -49,9 +49,6 @@ public sealed interface Effect {
     /** The read must be retried: the leader changed, is unknown, or did not respond in time. */
     record ReadDropped(long readId) implements Effect {}
 
-    /** The role, leader or term changed. {@code leader} is 0 if none is known. */
-    record RoleChanged(RoleName role, long leader, long term) implements Effect {}
-
     /**
      * Read entries from the WAL for a peer, because they are no longer in memory. Respond with {@link Event.LogRead}.
      *

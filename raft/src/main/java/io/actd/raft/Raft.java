@@ -25,7 +25,7 @@ public final class Raft {
     }
 
     /**
-     * Processes one event and returns the effects that the caller must execute, in this order: the role change; notifications for the
+     * Processes one event and returns the effects that the caller must execute, in this order: notifications for the
      * caller; at most one {@code Persist}; messages and I/O requests; at most one {@code Commit}; reads that may run.
      *
      * @throws LogRollbackException if the leader shows that this member has lost entries that it acknowledged
@@ -77,15 +77,15 @@ public final class Raft {
                 state.onStoreRecovered();
             }
         }
-        return state.finish(role, saveCommit);
+        return state.finish(saveCommit);
     }
 
     /** Only the leader tracks its peers. */
-private void ifLeading(Consumer<Replication> action) {
-if (role instanceof Leader leader) action.accept(leader.replication);
-}
+    private void ifLeading(Consumer<Replication> action) {
+        if (role instanceof Leader leader) action.accept(leader.replication);
+    }
 
-private void onPeerDown(Event.PeerDown down) {
+    private void onPeerDown(Event.PeerDown down) {
         if (role instanceof Follower follower
                 && follower.leader() == down.peer()
                 && state.config().preVote()) {
@@ -277,7 +277,9 @@ private void onPeerDown(Event.PeerDown down) {
      * the leader.
      */
     public OptionalLong matchIndex(long member) {
-        return role instanceof Leader leader && state.membership().contains(member) ? OptionalLong.of(leader.replication.matchIndex(member)) : OptionalLong.empty();
+        return role instanceof Leader leader && state.membership().contains(member)
+                ? OptionalLong.of(leader.replication.matchIndex(member))
+                : OptionalLong.empty();
     }
 
     /** True if this member leads, and an entry that it appends now may reach {@code peer} only as part of a snapshot. */

@@ -57,7 +57,6 @@ final class RaftState {
     private int postponedTicks = -1;
 
     private HardState lastRequestedHardState;
-    private Effect.RoleChanged lastRole;
 
     RaftState(RaftConfig config, RecoveredState recovered, RandomGenerator random) {
         this.config = config;
@@ -87,7 +86,6 @@ final class RaftState {
                 currentTerm,
                 log.last().term());
         lastRequestedHardState = recovered.hardState();
-        lastRole = new Effect.RoleChanged(Effect.RoleName.FOLLOWER, 0, currentTerm);
         durability = new DurabilityTracker(lastRequestedHardState, log.lastIndex());
     }
 
@@ -418,17 +416,8 @@ final class RaftState {
      * @param saveCommit write the commit index even if nothing else has changed. It is only a hint, so it is normally
      *     saved along with other writes, and alone at most once per tick
      */
-    List<Effect> finish(Role role, boolean saveCommit) {
-        return step.build(roleChange(role), persist(saveCommit), commit());
-    }
-
-    private List<Effect> roleChange(Role role) {
-        var now = new Effect.RoleChanged(role.name(), role.leader(), currentTerm);
-        if (now.equals(lastRole)) {
-            return List.of();
-        }
-        lastRole = now;
-        return List.of(now);
+    List<Effect> finish(boolean saveCommit) {
+        return step.build(persist(saveCommit), commit());
     }
 
     private List<Effect.Persist> persist(boolean saveCommit) {

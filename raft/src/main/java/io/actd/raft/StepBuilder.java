@@ -51,16 +51,11 @@ final class StepBuilder {
     }
 
     /** Orders the effects and resets the builder. */
-    List<Effect> build(List<Effect> roleChange, List<Persist> persist, List<Effect> commit) {
-        if (notifications.isEmpty()
-                && sends.isEmpty()
-                && reads.isEmpty()
-                && roleChange.isEmpty()
-                && persist.isEmpty()) {
+    List<Effect> build(List<Persist> persist, List<Effect> commit) {
+        if (notifications.isEmpty() && sends.isEmpty() && reads.isEmpty() && persist.isEmpty()) {
             return commit;
         }
-        List<Effect> ordered = new ArrayList<>(roleChange);
-        ordered.addAll(notifications);
+        List<Effect> ordered = new ArrayList<>(notifications);
         ordered.addAll(persist);
         ordered.addAll(sends);
         ordered.addAll(commit);

@@ -424,13 +424,16 @@ final class RaftSimulation implements TestNode.Environment {
     }
 
     @Override
+    public void roleChanged(TestNode node, TestNode.Status status) {
+        checker.roleChanged(node, status);
+        becameLeader |= status.role() == Effect.RoleName.LEADER;
+    }
+
+    @Override
     public void effect(TestNode node, Event event, Effect effect) {
         checker.effect(node, effect);
         if (effect instanceof Effect.SendSnapshot send) {
             transfers.add(new Transfer(node.id(), send.peer(), node.store().copy()));
-        }
-        if (effect instanceof Effect.RoleChanged change) {
-            becameLeader |= change.role() == Effect.RoleName.LEADER;
         }
         if (effect instanceof Effect.ReadReady || effect instanceof Effect.ReadDropped) {
             long id =

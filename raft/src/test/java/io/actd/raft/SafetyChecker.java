@@ -120,7 +120,6 @@ final class SafetyChecker {
         switch (effect) {
             case Effect.Persist persist -> persisted(node, persist);
             case Effect.Commit commit -> commit.entries().forEach(entry -> committed(node, entry));
-            case Effect.RoleChanged change -> roleChanged(node, change);
             case Effect.ReadReady ready -> {
                 Long floor = readFloor.remove(ready.readId());
                 require(floor != null, "a read completes once", ready);
@@ -170,7 +169,7 @@ final class SafetyChecker {
         require(committed.get(position).entry().equals(entry), "state machine safety", node.id(), entry.id());
     }
 
-    private void roleChanged(TestNode node, Effect.RoleChanged change) {
+    void roleChanged(TestNode node, TestNode.Status change) {
         if (change.role() != Effect.RoleName.LEADER) {
             return;
         }

@@ -25,6 +25,7 @@ final class TestGroup implements TestNode.Environment {
     private final Map<Long, TestStateMachine> received = new TreeMap<>();
     private final Set<List<Long>> cut = new HashSet<>();
     private final Set<Long> slowDisks = new HashSet<>();
+    private final List<TestNode.Status> roleChanges = new ArrayList<>();
     private final List<Effect> effects = new ArrayList<>();
     private final UnaryOperator<RaftConfigBuilder> tuning;
     private Predicate<Message> lost = message -> false;
@@ -188,7 +189,12 @@ final class TestGroup implements TestNode.Environment {
         return effects.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
+    List<TestNode.Status> roleChanges() {
+        return List.copyOf(roleChanges);
+    }
+
     void clearRecorded() {
+        roleChanges.clear();
         effects.clear();
     }
 
@@ -205,6 +211,12 @@ final class TestGroup implements TestNode.Environment {
     @Override
     public void send(Message message) {
         network.addLast(message);
+    }
+
+    @Override
+    public void roleChanged(TestNode node, TestNode.Status status) {
+        roleChanges.add(status);
+        trace.accept(node.id() + " is " + status.role() + " in term " + status.term() + ", leader " + status.leader());
     }
 
     @Override

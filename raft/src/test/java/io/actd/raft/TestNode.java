@@ -17,6 +17,9 @@ final class TestNode {
 
         void effect(TestNode node, Event event, Effect effect);
 
+        /** Called before the effects of an event that has changed the role, the leader or the term. */
+        void roleChanged(TestNode node, Status status);
+
         /** Called when all effects of the event are executed or queued. */
         default void after(TestNode node, Event event) {}
 
@@ -24,6 +27,8 @@ final class TestNode {
         @Nullable
         TestStateMachine received(TestNode node, SnapshotMetadata snapshot);
     }
+
+    record Status(Effect.RoleName role, long leader, long term) {}
 
     private final RaftConfig config;
     private final Environment environment;
@@ -101,8 +106,17 @@ final class TestNode {
         return store;
     }
 
+    private Status status() {
+        return new Status(raft.role(), raft.leader(), raft.currentTerm());
+    }
+
     void on(Event event) {
-        for (Effect effect : raft.on(event)) {
+        Status before = status();
+        List<Effect> effects = raft.on(event);
+        if (!status().equals(before)) {
+            environment.roleChanged(this, status());
+        }
+        for (Effect effect : effects) {
             switch (effect) {
                 case Effect.Persist persist -> writes.addLast(persist);
                 case Effect.InstallSnapshot install -> writes.addLast(install);

@@ -147,7 +147,7 @@ class TimeoutTest {
         var group = TestGroup.tuned(SingleNodeFixture::noPreVote, 1, 2, 3).elect(1);
         group.clearRecorded();
         group.tickAll(1000);
-        assertEquals(List.of(), group.seen(Effect.RoleChanged.class));
+        assertEquals(List.of(), group.roleChanges());
     }
 
     // §5.6: after a leader crash, the group is unavailable for about one election timeout.

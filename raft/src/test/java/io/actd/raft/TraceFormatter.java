@@ -47,7 +47,6 @@ final class TraceFormatter {
             case Effect.Commit e -> "commits" + entries(e.entries());
             case Effect.ReadReady e -> "read " + e.readId() + " ready at " + e.readIndex();
             case Effect.ReadDropped e -> "read " + e.readId() + " dropped";
-            case Effect.RoleChanged e -> "is " + e.role() + " in term " + e.term() + ", leader " + e.leader();
             case Effect.ReadLog e -> "reads its log from " + e.fromIndex() + " to " + e.toIndex() + " for " + e.peer();
             case Effect.SendSnapshot e -> "sends a snapshot to " + e.peer();
             case Effect.InstallSnapshot e ->

@@ -44,7 +44,7 @@ class VoterChangeTest {
         group.change(1, "learner 2").heal();
         group.node(2).on(new Event.Receive(new Message.TimeoutNow(1, 2, 1)));
         group.settle().tickAll(3);
-        assertTrue(group.seen(Effect.RoleChanged.class).contains(new Effect.RoleChanged(RoleName.LEADER, 2, 2)));
+        assertTrue(group.roleChanges().contains(new TestNode.Status(RoleName.LEADER, 2, 2)));
         assertEquals(RoleName.FOLLOWER, group.raft(2).role());
 
         group.propose(2, "a").change(2, "voter 2");

@@ -54,8 +54,6 @@ final class EffectExecutor {
             case Effect.ProposalDropped dropped -> requests.onProposalDropped(dropped, status.term());
             // The request is completed by its id when the entry is applied, whichever member leads by then.
             case Effect.Appended appended -> {}
-            // The behaviors read the new role from the status, which is already published.
-            case Effect.RoleChanged changed -> {}
 
             case Effect.TransferEnded ended -> requests.transfers.complete(ended.to(), ended.completed());
             case Effect.ReadLog read -> dependencies.walReader().tell(new WalReader.Read(read, walReadAdapter));
