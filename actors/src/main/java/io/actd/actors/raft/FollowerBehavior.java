@@ -15,7 +15,6 @@ final class FollowerBehavior extends RoleBehavior {
 
     FollowerBehavior(ActorContext<RaftNode.Command> context, RaftDriver driver) {
         super(context, driver);
-        var dependencies = driver.dependencies;
         this.forwarded =
                 new ForwardedProposals(dependencies.memberId(), dependencies.pending(), dependencies.peers()::send);
     }
@@ -46,7 +45,7 @@ final class FollowerBehavior extends RoleBehavior {
     }
 
     private void onTick() {
-        if (driver.tick()) forwarded.tick(driver.status(), driver.nanoTime(), driver.dependencies.peers()::mayHaveLost);
+        if (driver.tick()) forwarded.tick(driver.status(), driver.nanoTime(), dependencies.peers()::mayHaveLost);
     }
 
     @Override

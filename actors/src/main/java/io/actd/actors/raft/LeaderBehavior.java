@@ -18,7 +18,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * promoted until it steps down.
  */
 final class LeaderBehavior extends RoleBehavior {
-    private final RaftNodeDependencies dependencies;
     private final ProposalDeduplicator deduplicator = new ProposalDeduplicator();
     private final UnappliedLeaseChanges leaseChanges = new UnappliedLeaseChanges();
     private final HeldProposals held;
@@ -28,7 +27,6 @@ final class LeaderBehavior extends RoleBehavior {
 
     LeaderBehavior(ActorContext<RaftNode.Command> context, RaftDriver driver) {
         super(context, driver);
-        this.dependencies = driver.dependencies;
         var config = dependencies.config();
         var clock = dependencies.environment().clock();
         var self = context.getSelf();
@@ -36,8 +34,8 @@ final class LeaderBehavior extends RoleBehavior {
                 new HeldProposals(dependencies.raft().maxInflightBytes(), driver.raft()::mayNeedSnapshot, this::append);
         this.senders =
                 new SnapshotSenders<>(context, dependencies.snapshots(), driver.transferIds, RaftNode.FromSender::new);
-        this.heartbeats = new HeartbeatMonitor(
-                dependencies.metrics(), clock,  config.heartbeat(), config.electionTimeout());
+        this.heartbeats =
+                new HeartbeatMonitor(dependencies.metrics(), clock, config.heartbeat(), config.electionTimeout());
         this.notifier =
                 new CommitNotifier(clock, super::send, () -> self.tell(RaftNode.CommitNotificationDue.INSTANCE));
         dependencies.applier().lessor().tell(new Lessor.Promoted(driver.status().term()));
@@ -104,7 +102,7 @@ final class LeaderBehavior extends RoleBehavior {
     void execute(Effect effect) {
         if (effect instanceof Effect.Persist persist) onAppended(persist.entries());
         if (effect instanceof Effect.SendSnapshot send) senders.start(send.peer());
-        else if (effect instanceof Effect.ReadReady ready) driver.effects.runReads(ready, this::readsUnchangedLeases);
+        else if (effect instanceof Effect.ReadReady ready) runReads(ready, this::readsUnchangedLeases);
         else super.execute(effect);
     }
 

@@ -5,10 +5,10 @@ import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.Applier;
+import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSenders;
 import io.actd.actors.wal.WalWriter;
 import io.actd.protocol.EtcdError;
-import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.Event;
 import io.actd.raft.Message;
@@ -30,13 +30,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class RaftDriver {
     final RaftNodeDependencies dependencies;
-    final EffectExecutor effects;
+    final ActorRef<Applier.Command> applier;
+final WalQueue wal;
+final ActorRef<Event.LogRead> walReadAdapter;
+final ClientRequests requests;
+final SnapshotInstaller installer;
     final LongSupplier transferIds;
 
     private final ActorContext<RaftNode.Command> context;
-    private final ActorRef<Applier.Command> applier;
-    private final WalQueue wal;
-    private final ClientRequests requests;
     private final StatusPublisher publisher;
     private final LogCompactor compactor;
 
@@ -61,7 +62,9 @@ final class RaftDriver {
         this.applier = applier;
         this.wal = new WalQueue(walWriter, dependencies.walTimer());
         this.requests = new ClientRequests(dependencies);
-        this.effects = new EffectExecutor(context, dependencies, requests, wal, applier);
+        var openAdapter = context.messageAdapter(SnapshotReceiver.OpenResponse.class, RaftNode.FromReceiver::new);
+this.installer = new SnapshotInstaller(dependencies.receiver(), openAdapter, applier, wal, dependencies.metrics());
+this.walReadAdapter = context.messageAdapter(Event.LogRead.class, RaftNode.FromWalReader::new);
         this.publisher = new StatusPublisher(dependencies.memberId(), dependencies.onStatus());
         this.compactor = new LogCompactor(config, wal, environment.memory().of(LogMemory.ENTRIES));
         this.transferIds = SnapshotSenders.newTransferIds(environment.clock());
@@ -127,10 +130,10 @@ final class RaftDriver {
                 publishPersistedIndex();
             }
             case RaftNode.FromApplier(Applier.ResponsesMayBeLost(var ids)) -> requests.onResponsesMayBeLost(ids);
-            case RaftNode.FromApplier(Applier.IndexReleased released) -> effects.installer.open();
+            case RaftNode.FromApplier(Applier.IndexReleased released) -> installer.open();
             case RaftNode.FromApplier(Applier.StoreLost(long index)) -> feed(new Event.StoreLost(index));
             case RaftNode.FromApplier(Applier.StoreRecovered recovered) -> onStoreRecovered();
-            case RaftNode.FromReceiver from -> feed(effects.installer.onOpenResponse(from.response()));
+            case RaftNode.FromReceiver from -> feed(installer.onOpenResponse(from.response()));
             case RaftNode.ToApplier(var message) -> applier.tell(message);
         }
     }
@@ -144,10 +147,7 @@ final class RaftDriver {
         if (publisher.publish(raft())) requests.onLeaderElected();
         publishPersistedIndex();
         if (status().role() != before.role() || status().term() != before.term()) changeRole(before);
-        for (var effect : results) {
-            if (effect instanceof Effect.Send send) role.send(send.message());
-            else role.execute(effect);
-        }
+        for (var effect : results) role.execute(effect);
         wal.writeNext();
     }
 
@@ -263,7 +263,7 @@ final class RaftDriver {
         if (batch.saved() != null) compactor.onSaved(batch.saved());
         if (batch.restart() != null) {
             compactor.onLogStart(batch.restart());
-            feed(effects.installer.onPersisted(batch.restart()));
+            feed(installer.onPersisted(batch.restart()));
         }
         if (!batch.lastIds().isEmpty())
             dependencies.metrics().persisted(batch.lastIds().getLast().index());

@@ -1,8 +1,15 @@
 package io.actd.actors.raft;
 
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.applier.Applier;
 import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.wal.WalReader;
 import io.actd.raft.Effect;
+import io.actd.raft.Entry;
 import io.actd.raft.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
@@ -15,10 +22,12 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Command>
         permits FollowerBehavior, CandidateBehavior, LeaderBehavior {
     final RaftDriver driver;
+final RaftNodeDependencies dependencies;
 
     RoleBehavior(ActorContext<RaftNode.Command> context, RaftDriver driver) {
         super(context);
         this.driver = driver;
+this.dependencies = driver.dependencies;
     }
 
     @Override
@@ -35,14 +44,51 @@ abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Com
     /** Handles a message, and passes whatever all roles have in common to {@link RaftDriver#on}. */
     abstract void handle(RaftNode.Command command);
 
-    /** Executes an effect of the Raft core other than a message. */
+    /** Executes an effect by handing it to an actor or a queue. It never calls the core, because results come back as messages. */
     void execute(Effect effect) {
-        driver.effects.execute(effect, driver.status());
+        switch (effect) {
+            case Effect.Persist persist -> driver.wal.add(persist);
+            case Effect.Send send -> send(send.message());
+            case Effect.Commit commit -> apply(commit.entries());
+            case Effect.ReadReady ready -> runReads(ready, task -> false);
+            case Effect.ReadDropped dropped -> driver.requests.onReadDropped(dropped.readId());
+            case Effect.ProposalDropped dropped -> driver.requests.onProposalDropped(dropped, driver.status().term());
+            // The request is completed by its id when the entry is applied, whichever member leads by then.
+            case Effect.Appended appended -> {}
+
+            case Effect.TransferEnded ended -> driver.requests.transfers.complete(ended.to(), ended.completed());
+            case Effect.ReadLog read -> dependencies.walReader().tell(new WalReader.Read(read, driver.walReadAdapter));
+            case Effect.SendSnapshot send -> {} // the leader has stepped down in the same step
+            case Effect.InstallSnapshot install -> driver.installer.install(install.snapshot());
+        }
+    }
+
+    private void apply(List<Entry> entries) {
+        dependencies.metrics().committed(entries.getLast().index());
+        driver.applier.tell(new Applier.Apply(entries));
+    }
+
+    /** Runs the reads once their index is applied, and at once those that no unapplied entry affects. */
+    final void runReads(Effect.ReadReady ready, Predicate<ReadTask> isUnaffected) {
+        var tasks = driver.requests.takeReadyReads(ready.readId());
+        if (tasks.isEmpty()) return;
+        if (dependencies.state().appliedIndex() >= ready.readIndex()) {
+            dependencies.applier().readExecutor().runAll(tasks);
+            return;
+        }
+        var runnable = new ArrayList<ReadTask>();
+        var waiting = new ArrayList<ReadTask>();
+        for (var task : tasks) {
+            if (isUnaffected.test(task)) runnable.add(task);
+            else waiting.add(task);
+        }
+        dependencies.applier().readExecutor().runAll(runnable);
+        driver.applier.tell(new Applier.ReadAt(ready.readIndex(), waiting));
     }
 
     /** Sends a message whose preconditions are durable. */
     void send(Message message) {
-        driver.dependencies.peers().send(new PeerMessage.Raft(message));
+        dependencies.peers().send(new PeerMessage.Raft(message));
     }
 
     /** Called when another behavior takes over. */
