@@ -16,6 +16,7 @@ import io.actd.raft.Raft;
 import io.actd.raft.RecoveredState;
 import io.actd.raft.SnapshotMetadata;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -23,12 +24,16 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Owns the Raft core and turns the {@link RaftNode}'s messages into events for it. After each event it publishes the
  * status, and passes the effects to the {@link RoleBehavior} of the core's role. It holds only what outlives a role.
  */
 final class RaftDriver {
+    private static final Logger log = LoggerFactory.getLogger(RaftDriver.class);
+
     final RaftNodeDependencies dependencies;
     final ActorRef<Applier.Command> applier;
 final WalQueue wal;
@@ -38,7 +43,6 @@ final SnapshotInstaller installer;
     final LongSupplier transferIds;
 
     private final ActorContext<RaftNode.Command> context;
-    private final StatusPublisher publisher;
     private final LogCompactor compactor;
 
     private final InitialTickAdvance tickAdvance;
@@ -49,6 +53,7 @@ final SnapshotInstaller installer;
 
     private @Nullable Raft raft;
     private RoleBehavior role;
+private RaftStatus status = RaftStatus.STARTING;
 
     RaftDriver(
             ActorContext<RaftNode.Command> context,
@@ -65,7 +70,6 @@ final SnapshotInstaller installer;
         var openAdapter = context.messageAdapter(SnapshotReceiver.OpenResponse.class, RaftNode.FromReceiver::new);
 this.installer = new SnapshotInstaller(dependencies.receiver(), openAdapter, applier, wal, dependencies.metrics());
 this.walReadAdapter = context.messageAdapter(Event.LogRead.class, RaftNode.FromWalReader::new);
-        this.publisher = new StatusPublisher(dependencies.memberId(), dependencies.onStatus());
         this.compactor = new LogCompactor(config, wal, environment.memory().of(LogMemory.ENTRIES));
         this.transferIds = SnapshotSenders.newTransferIds(environment.clock());
 
@@ -79,7 +83,7 @@ this.walReadAdapter = context.messageAdapter(Event.LogRead.class, RaftNode.FromW
     }
 
     RaftStatus status() {
-        return publisher.status();
+        return status;
     }
 
     long nanoTime() {
@@ -91,14 +95,14 @@ this.walReadAdapter = context.messageAdapter(Event.LogRead.class, RaftNode.FromW
     }
 
     /** Creates the Raft core from the WAL and the applied state, and applies the committed but unapplied entries. */
-    void start(WalWriter.Recovered log) {
+    void start(WalWriter.Recovered replayed) {
         var state = dependencies.state();
         var recovered = new RecoveredState(
-                log.hardState(), log.snapshot(), log.entries(), state.membership(), state.appliedIndex());
+                replayed.hardState(), replayed.snapshot(), replayed.entries(), state.membership(), state.appliedIndex());
         raft = new Raft(
                 dependencies.raft(), recovered, dependencies.environment().random());
-        compactor.onLogStart(log.snapshot());
-        wal.onRecovered(log.hardState(), raft.logBytes());
+        compactor.onLogStart(replayed.snapshot());
+        wal.onRecovered(replayed.hardState(), raft.logBytes());
         applier.tell(Applier.CheckStore.INSTANCE);
         dependencies.onMembershipChange().run();
         feed(new Event.Tick());
@@ -144,14 +148,32 @@ this.walReadAdapter = context.messageAdapter(Event.LogRead.class, RaftNode.FromW
         var before = status();
         var results = raft().on(event);
         // Publish first: this member must know its new status before its peers do.
-        if (publisher.publish(raft())) requests.onLeaderElected();
+        publishStatus(raft());
         publishPersistedIndex();
         if (status().role() != before.role() || status().term() != before.term()) changeRole(before);
         for (var effect : results) role.execute(effect);
         wal.writeNext();
     }
 
-    private void changeRole(RaftStatus before) {
+    private void publishStatus(Raft core) {
+boolean newTerm = core.currentTerm() != status.term();
+boolean newRole = newTerm || core.role() != status.role();
+boolean newLeader = newTerm || core.leader() != status.leader();
+if (!newRole && !newLeader && core.commitIndex() == status.commitIndex()) return;
+status = new RaftStatus(core.role(), core.leader(), core.currentTerm(), core.commitIndex());
+if (newRole) logRole();
+dependencies.onStatus().accept(status);
+if (newLeader && status.hasLeader()) requests.onLeaderElected();
+}
+
+/** Logs the same line as etcd: "8e9e05c52164694d became pre-candidate at term 2". */
+private void logRole() {
+String id = Long.toHexString(dependencies.memberId());
+String name = status.role().name().toLowerCase(Locale.ROOT).replace('_', '-');
+log.atInfo().addKeyValue("local-member-id", id).log("{} became {} at term {}", id, name, status.term());
+}
+
+private void changeRole(RaftStatus before) {
         // A follower can become a candidate only in a later term, so this is the start or the end of a pre-vote.
         if (role instanceof FollowerBehavior && status().term() == before.term()) return;
         role.onExit();
