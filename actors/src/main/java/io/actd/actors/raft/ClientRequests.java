@@ -1,5 +1,7 @@
 package io.actd.actors.raft;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.applier.PendingResponses;
@@ -8,6 +10,7 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;
 import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.MoveLeaderResponse;
 import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.Event;
@@ -30,7 +33,10 @@ final class ClientRequests {
     private final PendingResponses pending;
     final RequestBatcher batcher;
     private final ConfChangeQueue changes;
-    final LeaderTransfers transfers;
+
+    /** The IDs of the requests that wait for a leadership transfer, by its target. */
+    private final ListMultimap<Long, Long> transfers = ArrayListMultimap.create();
+
     private final ReadQueue reads = new ReadQueue();
     private final TimeoutClassifier timeouts;
 
@@ -39,7 +45,6 @@ final class ClientRequests {
         this.pending = dependencies.pending();
         this.batcher = new RequestBatcher(pending, dependencies.metrics());
         this.changes = new ConfChangeQueue(pending, dependencies.memberId());
-        this.transfers = new LeaderTransfers(pending);
         this.timeouts = new TimeoutClassifier(
                 dependencies.connections(),
                 dependencies.memberId(),
@@ -90,6 +95,20 @@ final class ClientRequests {
     /** Retries the reads if the leader stays or transfers its leadership. Otherwise they fail once the next one is known (spec RG-3). */
     void onReadDropped(long readId) {
         reads.takeDropped(readId).forEach(batcher::retry);
+    }
+
+    // ---- leadership transfers (spec MT-12)
+
+    void addTransfer(RaftNode.TransferLeadership request) {
+        transfers.put(request.to(), request.requestId());
+    }
+
+    /** Completes the requests that wait for this transfer. The response has no header (spec H-2). */
+    void onTransferEnded(long to, boolean completed) {
+        var outcome = completed
+                ? Outcome.success(MoveLeaderResponse.getDefaultInstance())
+                : Outcome.failure(EtcdError.TIMEOUT_LEADER_TRANSFER);
+        for (long requestId : transfers.removeAll(to)) pending.complete(requestId, outcome);
     }
 
     // ---- forwarded proposals

@@ -9,6 +9,7 @@ import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSenders;
 import io.actd.actors.wal.WalWriter;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
 import io.actd.raft.Entry;
 import io.actd.raft.Event;
 import io.actd.raft.Message;
@@ -36,10 +37,10 @@ final class RaftDriver {
 
     final RaftNodeDependencies dependencies;
     final ActorRef<Applier.Command> applier;
-final WalQueue wal;
-final ActorRef<Event.LogRead> walReadAdapter;
-final ClientRequests requests;
-final SnapshotInstaller installer;
+    final WalQueue wal;
+    final ActorRef<Event.LogRead> walReadAdapter;
+    final ClientRequests requests;
+    final SnapshotInstaller installer;
     final LongSupplier transferIds;
 
     private final ActorContext<RaftNode.Command> context;
@@ -53,7 +54,7 @@ final SnapshotInstaller installer;
 
     private @Nullable Raft raft;
     private RoleBehavior role;
-private RaftStatus status = RaftStatus.STARTING;
+    private RaftStatus status = RaftStatus.STARTING;
 
     RaftDriver(
             ActorContext<RaftNode.Command> context,
@@ -68,8 +69,9 @@ private RaftStatus status = RaftStatus.STARTING;
         this.wal = new WalQueue(walWriter, dependencies.walTimer());
         this.requests = new ClientRequests(dependencies);
         var openAdapter = context.messageAdapter(SnapshotReceiver.OpenResponse.class, RaftNode.FromReceiver::new);
-this.installer = new SnapshotInstaller(dependencies.receiver(), openAdapter, applier, wal, dependencies.metrics());
-this.walReadAdapter = context.messageAdapter(Event.LogRead.class, RaftNode.FromWalReader::new);
+        this.installer =
+                new SnapshotInstaller(dependencies.receiver(), openAdapter, applier, wal, dependencies.metrics());
+        this.walReadAdapter = context.messageAdapter(Event.LogRead.class, RaftNode.FromWalReader::new);
         this.compactor = new LogCompactor(config, wal, environment.memory().of(LogMemory.ENTRIES));
         this.transferIds = SnapshotSenders.newTransferIds(environment.clock());
 
@@ -98,7 +100,11 @@ this.walReadAdapter = context.messageAdapter(Event.LogRead.class, RaftNode.FromW
     void start(WalWriter.Recovered replayed) {
         var state = dependencies.state();
         var recovered = new RecoveredState(
-                replayed.hardState(), replayed.snapshot(), replayed.entries(), state.membership(), state.appliedIndex());
+                replayed.hardState(),
+                replayed.snapshot(),
+                replayed.entries(),
+                state.membership(),
+                state.appliedIndex());
         raft = new Raft(
                 dependencies.raft(), recovered, dependencies.environment().random());
         compactor.onLogStart(replayed.snapshot());
@@ -117,7 +123,7 @@ this.walReadAdapter = context.messageAdapter(Event.LogRead.class, RaftNode.FromW
             case RaftNode.ProposalsRejected rejected -> requests.onRejectedByLeader(rejected.rejection());
             case RaftNode.PeerUnreachable unreachable -> feed(new Event.PeerUnreachable(unreachable.peer()));
             case RaftNode.PeerDown(var down) -> onPeerDown(down);
-            case RaftNode.PeerLeft left -> requests.transfers.complete(left.peer(), false);
+            case RaftNode.PeerLeft left -> requests.onTransferEnded(left.peer(), false);
             case RaftNode.SubmitBatch submit -> submitBatch();
             case RaftNode.ProposeInTerm propose -> onProposeInTerm(propose);
             case RaftNode.ChangeMembers change -> onChangeMembers(change);
@@ -156,24 +162,24 @@ this.walReadAdapter = context.messageAdapter(Event.LogRead.class, RaftNode.FromW
     }
 
     private void publishStatus(Raft core) {
-boolean newTerm = core.currentTerm() != status.term();
-boolean newRole = newTerm || core.role() != status.role();
-boolean newLeader = newTerm || core.leader() != status.leader();
-if (!newRole && !newLeader && core.commitIndex() == status.commitIndex()) return;
-status = new RaftStatus(core.role(), core.leader(), core.currentTerm(), core.commitIndex());
-if (newRole) logRole();
-dependencies.onStatus().accept(status);
-if (newLeader && status.hasLeader()) requests.onLeaderElected();
-}
+        boolean newTerm = core.currentTerm() != status.term();
+        boolean newRole = newTerm || core.role() != status.role();
+        boolean newLeader = newTerm || core.leader() != status.leader();
+        if (!newRole && !newLeader && core.commitIndex() == status.commitIndex()) return;
+        status = new RaftStatus(core.role(), core.leader(), core.currentTerm(), core.commitIndex());
+        if (newRole) logRole();
+        dependencies.onStatus().accept(status);
+        if (newLeader && status.hasLeader()) requests.onLeaderElected();
+    }
 
-/** Logs the same line as etcd: "8e9e05c52164694d became pre-candidate at term 2". */
-private void logRole() {
-String id = Long.toHexString(dependencies.memberId());
-String name = status.role().name().toLowerCase(Locale.ROOT).replace('_', '-');
-log.atInfo().addKeyValue("local-member-id", id).log("{} became {} at term {}", id, name, status.term());
-}
+    /** Logs the same line as etcd: "8e9e05c52164694d became pre-candidate at term 2". */
+    private void logRole() {
+        String id = Long.toHexString(dependencies.memberId());
+        String name = status.role().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        log.atInfo().addKeyValue("local-member-id", id).log("{} became {} at term {}", id, name, status.term());
+    }
 
-private void changeRole(RaftStatus before) {
+    private void changeRole(RaftStatus before) {
         // A follower can become a candidate only in a later term, so this is the start or the end of a pre-vote.
         if (role instanceof FollowerBehavior && status().term() == before.term()) return;
         role.onExit();
@@ -268,11 +274,11 @@ private void changeRole(RaftStatus before) {
     /** Starts or rejects a leadership transfer. May be called before {@link #start}. */
     void onTransferLeadership(RaftNode.TransferLeadership request) {
         if (!status().isLeader()) {
-            requests.transfers.reject(request, EtcdError.NOT_LEADER);
+            dependencies.pending().complete(request.requestId(), Outcome.failure(EtcdError.NOT_LEADER));
         } else if (!raft().membership().isVoter(request.to())) {
-            requests.transfers.reject(request, EtcdError.BAD_TRANSFEREE);
+            dependencies.pending().complete(request.requestId(), Outcome.failure(EtcdError.BAD_TRANSFEREE));
         } else {
-            requests.transfers.add(request);
+            requests.addTransfer(request);
             feed(new Event.TransferLeadership(request.to()));
         }
     }

@@ -22,12 +22,12 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Command>
         permits FollowerBehavior, CandidateBehavior, LeaderBehavior {
     final RaftDriver driver;
-final RaftNodeDependencies dependencies;
+    final RaftNodeDependencies dependencies;
 
     RoleBehavior(ActorContext<RaftNode.Command> context, RaftDriver driver) {
         super(context);
         this.driver = driver;
-this.dependencies = driver.dependencies;
+        this.dependencies = driver.dependencies;
     }
 
     @Override
@@ -52,11 +52,12 @@ this.dependencies = driver.dependencies;
             case Effect.Commit commit -> apply(commit.entries());
             case Effect.ReadReady ready -> runReads(ready, task -> false);
             case Effect.ReadDropped dropped -> driver.requests.onReadDropped(dropped.readId());
-            case Effect.ProposalDropped dropped -> driver.requests.onProposalDropped(dropped, driver.status().term());
+            case Effect.ProposalDropped dropped ->
+                driver.requests.onProposalDropped(dropped, driver.status().term());
             // The request is completed by its id when the entry is applied, whichever member leads by then.
             case Effect.Appended appended -> {}
 
-            case Effect.TransferEnded ended -> driver.requests.transfers.complete(ended.to(), ended.completed());
+            case Effect.TransferEnded ended -> driver.requests.onTransferEnded(ended.to(), ended.completed());
             case Effect.ReadLog read -> dependencies.walReader().tell(new WalReader.Read(read, driver.walReadAdapter));
             case Effect.SendSnapshot send -> {} // the leader has stepped down in the same step
             case Effect.InstallSnapshot install -> driver.installer.install(install.snapshot());
