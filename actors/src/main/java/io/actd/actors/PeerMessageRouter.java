@@ -13,6 +13,8 @@ import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.peer.Reachability;
 import io.actd.actors.raft.RaftNode;
 import io.actd.actors.snapshot.SnapshotReceiver;
+import io.actd.protocol.ServerVersion;
+import io.actd.protocol.peer.PeerProto;
 import io.actd.raft.Event;
 import io.actd.raft.Message;
 import java.util.function.Consumer;
@@ -82,14 +84,7 @@ final class PeerMessageRouter implements PeerListener {
             case PeerMessage.ProposalsRejected failure -> to.raftNode().tell(new RaftNode.ProposalsRejected(failure));
             case PeerMessage.RepeatedProposal repeated ->
                 to.raftNode().tell(new RaftNode.ProposalResent(repeated.proposal()));
-            case PeerMessage.Alive alive -> {
-                if (alive.version() != null) connections.recordVersion(alive.from(), alive.version());
-                to.introductions().accept(new PeerAddress(alive.from(), alive.peerUrls()));
-                connections.recordHealth(alive.from(), alive.health());
-                if (alive.health() != null) to.health().tell(new HealthMonitor.Reported(alive.from(), alive.health()));
-                if (!alive.revisions().isEmpty())
-                    to.corruption().tell(new CorruptionChecker.Revisions(alive.from(), alive.revisions()));
-            }
+            case PeerMessage.Alive alive -> onAlive(alive.from(), alive.body(), to);
             case PeerMessage.Probe probe -> to.health().tell(new HealthMonitor.Probed(probe));
             case PeerMessage.Query query -> to.queries().onQuery(query);
             case PeerMessage.QueryResponse response -> to.queries().onResponse(response);
@@ -99,6 +94,15 @@ final class PeerMessageRouter implements PeerListener {
             case PeerMessage.SnapshotChunk chunk -> to.receiver().tell(new SnapshotReceiver.Chunk(chunk));
             case PeerMessage.SnapshotAck ack -> to.raftNode().tell(new RaftNode.SnapshotAcknowledged(ack));
         }
+    }
+
+    private void onAlive(long peer, PeerProto.Alive alive, ActorRefs to) {
+        if (!alive.getVersion().isEmpty()) connections.recordVersion(peer, ServerVersion.parse(alive.getVersion()));
+        to.introductions().accept(new PeerAddress(peer, alive.getPeerUrlsList()));
+        connections.recordHealth(peer, alive.hasHealth() ? alive.getHealth() : null);
+        if (alive.hasHealth()) to.health().tell(new HealthMonitor.Reported(peer, alive.getHealth()));
+        if (alive.getRevisionsCount() > 0)
+            to.corruption().tell(new CorruptionChecker.Revisions(peer, alive.getRevisionsMap()));
     }
 
     /**

@@ -10,6 +10,7 @@ import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.peer.PeerProto;
+import io.actd.protocol.peer.PeerProto.StatusResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,7 +41,7 @@ public final class StatusExchange {
     public CompletionStage<MemberStatus> statusOf(long id) {
         if (id == member.memberId()) return CompletableFuture.completedStage(reported(ownStatus()));
         if (!member.connections().isConnected(id)) return CompletableFuture.completedStage(unknown(id));
-        return queries.ask(id, PeerProto.StatusRequest.getDefaultInstance(), MemberStatus.class, timeout)
+        return queries.ask(id, PeerProto.StatusRequest.getDefaultInstance(), StatusResponse.class, timeout)
                 .thenApply(status -> status.map(StatusExchange::reported).orElseGet(() -> unknown(id)));
     }
 
@@ -64,9 +65,9 @@ public final class StatusExchange {
         return status.getProblem().isEmpty() || isDegraded(status);
     }
 
-    private MemberStatus ownStatus() {
+    private StatusResponse ownStatus() {
         var status = member.serviceStatus();
-        return MemberStatus.newBuilder()
+        return StatusResponse.newBuilder()
                 .setVersion(ServerVersion.ACTD)
                 .setAppliedIndex(member.state().appliedIndex())
                 .setZone(config.zone())
@@ -92,8 +93,18 @@ public final class StatusExchange {
                 .orElse(degradation == null ? "" : DEGRADED + degradation.reason());
     }
 
-    private static MemberStatus reported(MemberStatus status) {
-        return status.toBuilder().setReachable(true).build();
+    private static MemberStatus reported(StatusResponse status) {
+        return MemberStatus.newBuilder()
+                .setReachable(true)
+                .setVersion(status.getVersion())
+                .setAppliedIndex(status.getAppliedIndex())
+                .setZone(status.getZone())
+                .setStarting(status.getStarting())
+                .setStopping(status.getStopping())
+                .setAwaitsHandover(status.getAwaitsHandover())
+                .setProblem(status.getProblem())
+                .setManaged(status.getManaged())
+                .build();
     }
 
     private MemberStatus unknown(long id) {

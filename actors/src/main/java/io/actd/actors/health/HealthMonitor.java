@@ -15,12 +15,13 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.peer.PeerProto;
 import io.actd.protocol.peer.PeerProto.Health;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
@@ -177,12 +178,13 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
         for (long peer :
                 Sets.union(state.membership().voters(), state.membership().learners())) {
             if (peer == self) continue;
-            Map<Long, Long> revisions =
-                    peer == member.status().leader() && !state.isCorrupt() ? state.revisionSamples() : Map.of();
-            var report = links.addressedTo(peer, health, now);
-            dependencies
-                    .peers()
-                    .send(new PeerMessage.Alive(self, peer, state.serverVersion(), urls, revisions, report));
+            var alive = PeerProto.Alive.newBuilder()
+                    .setVersion(state.serverVersion().toString())
+                    .addAllPeerUrls(urls)
+                    .setHealth(links.addressedTo(peer, health, now));
+            if (peer == member.status().leader() && !state.isCorrupt())
+                alive.putAllRevisions(new TreeMap<>(state.revisionSamples()));
+            dependencies.peers().send(new PeerMessage.Alive(self, peer, alive.build()));
         }
     }
 

@@ -7,13 +7,11 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.actors.peer.PeerMessage.LeaderRequest;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.extension.HistoryPosition;
-import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.Entry;
@@ -85,25 +83,12 @@ final class MessageCodec {
                 out.getProbeBuilder()
                         .setSentNanos(m.sentNanos())
                         .setPadding(UnsafeByteOperations.unsafeWrap(new byte[m.paddingBytes()]));
-            case PeerMessage.Alive m -> {
-                var alive = out.getAliveBuilder().addAllPeerUrls(m.peerUrls()).putAllRevisions(m.revisions());
-                if (m.health() != null) alive.setHealth(m.health());
-                if (m.version() != null) alive.setVersion(m.version().toString());
-            }
+            case PeerMessage.Alive m -> out.setAlive(m.body());
             case PeerMessage.Query(var from, var to, var id, HistoryPosition after) ->
                 out.getReportRequestBuilder().setId(id).setAfter(after);
             case PeerMessage.Query m -> out.getStatusRequestBuilder().setId(m.id());
-            case PeerMessage.QueryResponse(var from, var to, var id, MemberStatus status) ->
-                out.getStatusResponseBuilder()
-                        .setId(id)
-                        .setVersion(status.getVersion())
-                        .setAppliedIndex(status.getAppliedIndex())
-                        .setZone(status.getZone())
-                        .setStopping(status.getStopping())
-                        .setAwaitsHandover(status.getAwaitsHandover())
-                        .setStarting(status.getStarting())
-                        .setProblem(status.getProblem())
-                        .setManaged(status.getManaged());
+            case PeerMessage.QueryResponse(var from, var to, var id, PeerProto.StatusResponse status) ->
+                out.setStatusResponse(status.toBuilder().setId(id));
             case PeerMessage.QueryResponse m ->
                 out.getReportResponseBuilder().setId(m.id()).setReport((PeerProto.MemberReport) m.body());
             case PeerMessage.Leaving m -> out.setLeaving(m.body());
@@ -307,32 +292,14 @@ final class MessageCodec {
                         to,
                         in.getProbe().getSentNanos(),
                         in.getProbe().getPadding().size());
-            case ALIVE -> {
-                var m = in.getAlive();
-                var version = m.getVersion().isEmpty() ? null : ServerVersion.parse(m.getVersion());
-                yield new PeerMessage.Alive(
-                        from,
-                        to,
-                        version,
-                        m.getPeerUrlsList(),
-                        m.getRevisionsMap(),
-                        m.hasHealth() ? m.getHealth() : null);
-            }
+            case ALIVE -> new PeerMessage.Alive(from, to, in.getAlive());
             case STATUS_REQUEST ->
                 new PeerMessage.Query(
                         from, to, in.getStatusRequest().getId(), PeerProto.StatusRequest.getDefaultInstance());
             case STATUS_RESPONSE -> {
                 var m = in.getStatusResponse();
-                var status = MemberStatus.newBuilder()
-                        .setVersion(m.getVersion())
-                        .setAppliedIndex(m.getAppliedIndex())
-                        .setZone(m.getZone())
-                        .setStopping(m.getStopping())
-                        .setAwaitsHandover(m.getAwaitsHandover())
-                        .setStarting(m.getStarting())
-                        .setProblem(m.getProblem())
-                        .setManaged(m.getManaged());
-                yield new PeerMessage.QueryResponse(from, to, m.getId(), status.build());
+                var status = m.toBuilder().clearId().build();
+                yield new PeerMessage.QueryResponse(from, to, m.getId(), status);
             }
             case LEAVING -> new PeerMessage.Leaving(from, to, in.getLeaving());
             case REPORT_REQUEST ->

@@ -1,18 +1,14 @@
 package io.actd.actors.peer;
 
-import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.ServerVersion;
 import io.actd.protocol.peer.PeerProto;
-import io.actd.protocol.peer.PeerProto.Health;
 import io.actd.protocol.peer.PeerProto.MemberReport;
 import io.actd.raft.Message;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A message between members. Immutable. */
@@ -127,27 +123,8 @@ public sealed interface PeerMessage {
             boolean acceptsCheckpoint)
             implements PeerMessage {}
 
-    /**
-     * Signals that the sender is alive, to members that get no other messages from it.
-     *
-     * @param version the sender's server version; null if not reported
-     * @param peerUrls the sender's peer URLs; empty if not reported
-     * @param revisions the revision of the sender's store after some recent entries, by their index; sent only to the leader
-     * @param health null if not reported
-     */
-    record Alive(
-            long from,
-            long to,
-            @Nullable ServerVersion version,
-            List<String> peerUrls,
-            Map<Long, Long> revisions,
-            @Nullable Health health)
-            implements PeerMessage {
-        public Alive {
-            revisions = ImmutableSortedMap.copyOf(revisions);
-            peerUrls = List.copyOf(peerUrls);
-        }
-    }
+    /** Signals that the sender is alive, to members that get no other messages from it. */
+    record Alive(long from, long to, PeerProto.Alive body) implements PeerMessage {}
 
     /** Measures how long data takes on the Pipeline. {@code sentNanos} is on the sender's clock. */
     record Probe(long from, long to, long sentNanos, int paddingBytes) implements PeerMessage {}
@@ -155,7 +132,7 @@ public sealed interface PeerMessage {
     /**
      * Asks the receiver about its local state; see {@link PeerQueries}.
      *
-     * @param body an empty {@code StatusRequest}, which gets a {@code MemberStatus}, or a {@code HistoryPosition}, which gets a
+     * @param body an empty {@code StatusRequest}, which gets a {@code StatusResponse}, or a {@code HistoryPosition}, which gets a
      *     {@code MemberReport}
      */
     record Query(long from, long to, long id, com.google.protobuf.Message body) implements PeerMessage {}

@@ -7,7 +7,7 @@ import com.google.common.collect.Iterables;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerListener;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.protocol.extension.MemberStatus;
+import io.actd.protocol.peer.PeerProto.StatusResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -35,7 +35,7 @@ class StatusExchangeTest {
             });
             replay.introduce(new PeerAddress(asking.memberId(), List.of()));
             cluster.network.drop(message -> message instanceof PeerMessage.QueryResponse response
-                    && ((MemberStatus) response.body()).getZone().isEmpty()
+                    && ((StatusResponse) response.body()).getZone().isEmpty()
                     && responses.add(response));
 
             assertFalse(StatusExchange.hasResponded(
@@ -58,6 +58,6 @@ class StatusExchangeTest {
                 response.from(),
                 response.to(),
                 response.id(),
-                ((MemberStatus) response.body()).toBuilder().setZone(zone).build());
+                ((StatusResponse) response.body()).toBuilder().setZone(zone).build());
     }
 }

@@ -11,7 +11,6 @@ import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.extension.ClusterEvent;
 import io.actd.protocol.extension.HistoryPosition;
-import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.protocol.peer.PeerProto.MemberReport;
 import io.actd.raft.Entry;
@@ -23,7 +22,6 @@ import io.actd.raft.SnapshotMetadata;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -83,7 +81,7 @@ final class SampleMessages {
                         1,
                         2,
                         -4,
-                        MemberStatus.newBuilder()
+                        PeerProto.StatusResponse.newBuilder()
                                 .setVersion("1.2.3")
                                 .setAppliedIndex(9)
                                 .setZone("a")
@@ -114,15 +112,17 @@ final class SampleMessages {
                                 .build()),
                 new PeerMessage.RepeatedProposal(
                         new Message.ForwardedProposal(1, 2, 7, Entry.Type.NORMAL, List.of(payload("put a")))),
-                new PeerMessage.Alive(1, 2, null, List.of(), Map.of(), null),
+                new PeerMessage.Alive(1, 2, PeerProto.Alive.getDefaultInstance()),
                 new PeerMessage.Probe(1, 2, -7, 3),
                 new PeerMessage.Alive(
                         1,
                         2,
-                        new ServerVersion(3, 6),
-                        List.of("http://10.0.0.1:2380", "http://[::1]:2380"),
-                        Map.of(8L, 5L),
-                        PeerProto.Health.newBuilder().setCpuMillis(7).build()),
+                        PeerProto.Alive.newBuilder()
+                                .setVersion(new ServerVersion(3, 6).toString())
+                                .addAllPeerUrls(List.of("http://10.0.0.1:2380", "http://[::1]:2380"))
+                                .putRevisions(8, 5)
+                                .setHealth(PeerProto.Health.newBuilder().setCpuMillis(7))
+                                .build()),
                 new LeaderRequest(
                         1, 2, 8, LeaseKeepAliveRequest.newBuilder().setID(5).build()),
                 new LeaderRequest(1, 2, 8, LeaseTimeToLiveRequest.getDefaultInstance()),

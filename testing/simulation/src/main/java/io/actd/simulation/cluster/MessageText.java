@@ -1,7 +1,7 @@
 package io.actd.simulation.cluster;
 
 import io.actd.actors.peer.PeerMessage;
-import io.actd.protocol.extension.MemberStatus;
+import io.actd.protocol.peer.PeerProto.StatusResponse;
 import io.actd.raft.EntryId;
 import io.actd.raft.Message;
 
@@ -22,7 +22,7 @@ final class MessageText {
                     case PeerMessage.Leaving leaving -> 106;
                     case PeerMessage.Query query -> 110;
                     case PeerMessage.QueryResponse response ->
-                        mix(111, response.body() instanceof MemberStatus status ? status.getAppliedIndex() : 0, 0);
+                        mix(111, response.body() instanceof StatusResponse status ? status.getAppliedIndex() : 0, 0);
                     case PeerMessage.CorruptionCheck check -> mix(108, check.hashCode(), 0);
                     case PeerMessage.RecordRequest request ->
                         mix(120, request.body().getKeysCount(), 0);
