@@ -45,7 +45,7 @@ public final class ConfigValidator {
         validator.checkTlsVersions();
         validator.checkCertificates();
         validator.checkTlsFiles();
-        AuthSettings.of(settings);
+        JwtSettings.parse(settings.text("auth-token"));
         validator.checkExtensions();
         validator.checkHttpUrls();
         validator.checkTracing();

@@ -12,7 +12,6 @@ import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.UsageException;
-import io.actd.node.tls.TlsSettings;
 import io.actd.persistence.backend.StorageEngine;
 import io.actd.protocol.api.Member;
 import io.actd.requests.AuthConfig;
@@ -26,7 +25,7 @@ import java.util.Optional;
  * The configuration of a member, built from flags that {@link ConfigValidator} has accepted.
  *
  * @param member the settings of Raft and the store, without the IDs, which {@link #restarted} or the start protocol adds
- * @param flags the values that the extensions and the tracer read
+ * @param flags the values of all flags
  * @param backend the storage engine; if empty, the engine that created the store, or the best available one for a new store
  */
 public record NodeConfig(
@@ -35,7 +34,7 @@ public record NodeConfig(
         Bootstrap bootstrap,
         MemberConfig member,
         Optional<StorageEngine> backend,
-        Security security,
+        SecurityFlags security,
         Observability observability,
         FlagValues flags) {
     /**
@@ -70,19 +69,6 @@ public record NodeConfig(
             boolean replaceLostDisks,
             Optional<DiscoveryFlags> discovery,
             Optional<AutoJoin> autoJoin) {}
-
-    /**
-     * TLS for clients and peers, and authentication.
-     *
-     * @param skipPeerHostCheck accept a peer's certificate regardless of the hosts it names
-     */
-    public record Security(
-            TlsSettings clients,
-            TlsSettings peers,
-            int selfSignedYears,
-            boolean skipPeerHostCheck,
-            Optional<Path> peerSecretFile,
-            AuthSettings auth) {}
 
     /**
      * The settings of metrics and slow-operation warnings (spec OP-105).
@@ -164,7 +150,7 @@ public record NodeConfig(
     /**
      * Builds the configuration from validated flags. Blocks on DNS if {@code --discovery-srv} is set.
      *
-     * @throws ConfigException if the SRV lookup fails, or the auth flags are invalid
+     * @throws ConfigException if the SRV lookup fails, or a discovery endpoint is malformed
      */
     public static NodeConfig of(FlagValues flags) throws ConfigException {
         return new NodeConfigReader(flags.withExtensionDefaults()).read();

@@ -52,7 +52,7 @@ record NodeConfigReader(FlagValues flags) {
                 bootstrap(name, member.walDir(), autoJoin),
                 member,
                 backend(),
-                SecurityFlags.read(flags),
+                new SecurityFlags(flags),
                 observability(),
                 flags);
     }

@@ -4,22 +4,47 @@ import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.tls.CipherSuites;
 import io.actd.node.tls.TlsSettings;
+import io.actd.node.tls.TokenKeys;
+import io.actd.protocol.TlsException;
+import io.actd.requests.AuthConfig;
+import io.actd.requests.TokenProvider;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads the flags for TLS (spec operations.md §12) and authentication. */
-record SecurityFlags(FlagValues settings) {
-    static NodeConfig.Security read(FlagValues settings) throws ConfigException {
-        var flags = new SecurityFlags(settings);
-        return new NodeConfig.Security(
-                flags.tls("", "client-", Optional.empty()),
-                flags.tls("peer-", "peer-", flags.keyFiles("peer-client-")),
-                Math.clamp(settings.number("self-signed-cert-validity"), 1, 1000),
-                settings.bool("peer-skip-client-san-verification"),
-                flags.path("peer-secret-file"),
-                AuthSettings.of(settings));
+public record SecurityFlags(FlagValues settings) {
+    private static final int DEFAULT_BCRYPT_COST = 10;
+
+    /** Returns the TLS settings of the client and metrics ports. */
+    public TlsSettings clients() {
+        return tls("", "client-", Optional.empty());
+    }
+
+    /** Returns the TLS settings of the connections between members. */
+    public TlsSettings peers() {
+        return tls("peer-", "peer-", keyFiles("peer-client-"));
+    }
+
+    /**
+     * Returns how clients authenticate. For JWTs, it reads the key files.
+     *
+     * @throws ConfigException if {@code --auth-token} is malformed
+     * @throws TlsException if a key file is unusable
+     */
+    public AuthConfig auth() throws ConfigException, TlsException {
+        long cost = settings.number("bcrypt-cost");
+        return new AuthConfig(
+                tokens(), settings.bool("client-cert-auth"), cost < 4 || cost > 31 ? DEFAULT_BCRYPT_COST : (int) cost);
+    }
+
+    private TokenProvider tokens() throws ConfigException, TlsException {
+        var jwt = JwtSettings.parse(settings.text("auth-token")).orElse(null);
+        if (jwt != null) return TokenKeys.read(jwt.method(), jwt.publicKey(), jwt.privateKey(), jwt.ttl());
+        if (settings.text("auth-token").isEmpty()) return TokenProvider.None.INSTANCE;
+        return new TokenProvider.Simple(Duration.ofSeconds(settings.number("auth-token-ttl")));
     }
 
     /**

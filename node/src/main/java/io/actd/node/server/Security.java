@@ -6,17 +6,15 @@ import io.actd.actors.peer.PeerSecret;
 import io.actd.extensions.AutoJoin;
 import io.actd.extensions.BadValueException;
 import io.actd.extensions.Url;
-import io.actd.node.config.AuthSettings;
 import io.actd.node.config.NodeConfig;
+import io.actd.node.flag.ConfigException;
 import io.actd.node.tls.SelfSignedCertificate;
 import io.actd.node.tls.TlsContext;
 import io.actd.node.tls.TlsSettings;
-import io.actd.node.tls.TokenKeys;
 import io.actd.protocol.TlsException;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.peer.PeerProto.CertificateValidity;
 import io.actd.requests.AuthConfig;
-import io.actd.requests.TokenProvider;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +41,7 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, PeerSe
     private static final int MAX_SECRET_FILE_BYTES = 4096;
 
     /** Loads all files, or generates self-signed certificates in the data directory, which must exist (spec OP-116). */
-    static Security open(NodeConfig config) throws StartupException, TlsException {
+    static Security open(NodeConfig config) throws StartupException, ConfigException, TlsException {
         var nodeUrls = config.urls();
         var clientUrls = Stream.of(nodeUrls.clients(), nodeUrls.http(), nodeUrls.metrics())
                 .flatMap(List::stream)
@@ -52,12 +50,12 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, PeerSe
                 open(config, "client", config.security().clients(), clientUrls),
                 open(config, "peer", config.security().peers(), nodeUrls.peers()),
                 peerSecret(config),
-                auth(config.security().auth()));
+                config.security().auth());
     }
 
     /** If processes join by themselves, whoever is admitted to the peer port can become a member. */
     private static PeerSecret peerSecret(NodeConfig config) throws StartupException {
-        var file = config.security().peerSecretFile();
+        var file = config.flags().optional("peer-secret-file").map(Path::of);
         var secret = file.isPresent() ? readSecret(file.get()) : PeerSecret.NONE;
         var tls = config.security().peers();
         var autoJoin = config.bootstrap().autoJoin();
@@ -104,16 +102,6 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, PeerSe
         return all;
     }
 
-    private static AuthConfig auth(AuthSettings auth) throws TlsException {
-        var jwt = auth.jwt().orElse(null);
-        TokenProvider tokens = jwt != null
-                ? TokenKeys.read(jwt.method(), jwt.publicKey(), jwt.privateKey(), jwt.ttl())
-                : auth.simpleTokenTtl()
-                        .<TokenProvider>map(TokenProvider.Simple::new)
-                        .orElse(TokenProvider.None.INSTANCE);
-        return new AuthConfig(tokens, auth.certificates(), auth.bcryptCost());
-    }
-
     private static Optional<TlsContext> open(NodeConfig config, String side, TlsSettings settings, List<Url> urls)
             throws TlsException {
         var secure = urls.stream()
@@ -128,8 +116,8 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, PeerSe
             throws TlsException {
         if (!settings.selfSigned()) return TlsContext.open(settings);
         var directory = config.dataDir().resolve("fixtures").resolve(side);
-        return TlsContext.open(settings.with(SelfSignedCertificate.loadOrCreate(
-                directory, hosts, config.security().selfSignedYears())));
+        int years = Math.clamp(config.flags().number("self-signed-cert-validity"), 1, 1000);
+        return TlsContext.open(settings.with(SelfSignedCertificate.loadOrCreate(directory, hosts, years)));
     }
 
     /**
@@ -140,7 +128,7 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, PeerSe
      * @param member null before the store is open
      */
     static Set<String> memberHosts(NodeConfig config, @Nullable MemberApi member) {
-        if (config.security().skipPeerHostCheck()) return Set.of();
+        if (config.flags().bool("peer-skip-client-san-verification")) return Set.of();
         var hosts = new HashSet<String>();
         config.bootstrap().autoJoin().ifPresent(mode -> mode.discoveryUrls().forEach(url -> hosts.add(url.host())));
         config.bootstrap().initialCluster().values().forEach(urls -> urls.forEach(url -> hosts.add(url.host())));

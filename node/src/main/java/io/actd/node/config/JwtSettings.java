@@ -1,0 +1,78 @@
+package io.actd.node.config;
+
+import io.actd.node.flag.ConfigException;
+import io.actd.protocol.GoDuration;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The options of {@code --auth-token=jwt,…} (spec OP-118).
+ *
+ * @param method the signing algorithm, as named in RFC 7518
+ * @param publicKey verifies tokens; if empty, it is derived from the private key
+ * @param privateKey the signing key or shared secret; if empty, this member only verifies tokens
+ */
+record JwtSettings(String method, Optional<Path> publicKey, Optional<Path> privateKey, Duration ttl) {
+    private static final String FLAG = "--auth-token: ";
+    private static final Duration DEFAULT_TTL = Duration.ofMinutes(5);
+    private static final Set<String> METHODS = Set.of(
+            "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "HS256", "HS384", "HS512",
+            "EdDSA");
+
+    /** Parses the value of {@code --auth-token}. Returns empty if it selects simple tokens or none. */
+    static Optional<JwtSettings> parse(String text) throws ConfigException {
+        if (text.isEmpty() || text.equals("simple")) return Optional.empty();
+        if (!text.equals("jwt") && !text.startsWith("jwt,")) {
+            throw new ConfigException(FLAG + "expected simple or jwt,…, not \"" + text + "\"");
+        }
+        var options = options(text.replaceFirst("^jwt,?", ""));
+        var method = options.getOrDefault("sign-method", "");
+        if (!METHODS.contains(method)) {
+            throw new ConfigException(FLAG + "sign-method must be one of "
+                    + String.join(", ", METHODS.stream().sorted().toList()) + ", not \"" + method + "\"");
+        }
+        var jwt = new JwtSettings(method, path(options, "pub-key"), path(options, "priv-key"), ttl(options));
+        if (method.startsWith("HS") && jwt.privateKey.isEmpty()) {
+            throw new ConfigException(FLAG + method + " needs the file of a secret as priv-key");
+        }
+        if (jwt.publicKey.isEmpty() && jwt.privateKey.isEmpty()) {
+            throw new ConfigException(FLAG + method + " needs a priv-key, or a pub-key to only check tokens");
+        }
+        return Optional.of(jwt);
+    }
+
+    private static Map<String, String> options(String text) throws ConfigException {
+        var options = new HashMap<String, String>();
+        for (var option : text.split(",", -1)) {
+            var nameAndValue = option.split("=", 2);
+            boolean known = Set.of("sign-method", "pub-key", "priv-key", "ttl").contains(nameAndValue[0]);
+            if (nameAndValue.length != 2 || !known || options.put(nameAndValue[0], nameAndValue[1]) != null) {
+                throw new ConfigException(FLAG + "expected jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m, but \""
+                        + option + "\" is unknown or repeated");
+            }
+        }
+        return options;
+    }
+
+    private static Optional<Path> path(Map<String, String> options, String name) {
+        return Optional.ofNullable(options.get(name))
+                .filter(file -> !file.isEmpty())
+                .map(Path::of);
+    }
+
+    private static Duration ttl(Map<String, String> options) throws ConfigException {
+        var text = options.get("ttl");
+        if (text == null) return DEFAULT_TTL;
+        try {
+            var ttl = GoDuration.parse(text);
+            if (ttl.compareTo(Duration.ZERO) > 0) return ttl;
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(FLAG + "ttl: " + e.getMessage());
+        }
+        throw new ConfigException(FLAG + "ttl must be >0 (set to " + text + ")");
+    }
+}
