@@ -4,7 +4,6 @@ import io.actd.actors.api.ServiceStatus.Degradation;
 import io.actd.actors.member.MemberApi;
 import io.actd.grpc.auth.PasswordHasher;
 import io.actd.grpc.config.ApiConfig;
-import io.actd.grpc.config.ApiConfig.ApiFeature;
 import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.gateway.Gateway;
 import io.actd.grpc.gateway.Routes;
@@ -59,9 +58,7 @@ public final class ApiServer {
         var methods = config.extensions().methods();
         this.classifier = new RequestClassifier(processor, methods, Routes.of(methods));
         this.grpcHandler = new GrpcHandler(processor, methods, materializer, serving);
-        var gateway = config.features().contains(ApiFeature.JSON_GATEWAY)
-                ? new Gateway(processor, methods, materializer)
-                : null;
+        var gateway = config.jsonGateway() ? new Gateway(processor, methods, materializer) : null;
         this.httpHandlers = gateway == null
                 ? List.of()
                 : config.extensions().httpHandlers().stream()
@@ -107,7 +104,7 @@ public final class ApiServer {
                 config.serverVersion(),
                 config.electionTimeout(),
                 config.requests(),
-                config.features().contains(ApiFeature.LEARNER_READS),
+                config.learnerReads(),
                 config.auth(),
                 new PasswordHasher(config.auth().bcryptCost(), system));
         return new RequestProcessor(

@@ -1,7 +1,6 @@
 package io.actd.grpc;
 
 import io.actd.grpc.config.ApiConfig;
-import io.actd.grpc.config.ApiConfig.ApiFeature;
 import io.actd.grpc.config.ApiConfig.ConnectionLimits;
 import io.actd.grpc.config.ApiConfig.HttpAccess;
 import io.actd.grpc.config.ApiConfig.KeepAlive;
@@ -18,7 +17,7 @@ public final class TestApiConfig {
     public ConnectionLimits connections = new ConnectionLimits(
             ApiConfig.MAX_STREAMS, 0, new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(15)));
     public HttpAccess httpAccess = new HttpAccess(Set.of("*"), Set.of("*"));
-    public Set<ApiFeature> features = Set.of(ApiFeature.JSON_GATEWAY);
+    public boolean jsonGateway = true;
     public AuthConfig auth = AuthConfig.DEFAULTS;
     public ApiExtensions extensions = ApiExtensions.NONE;
 
@@ -28,6 +27,14 @@ public final class TestApiConfig {
 
     public ApiConfig build(String serverVersion) {
         return new ApiConfig(
-                serverVersion, electionTimeout, requests, connections, httpAccess, features, auth, extensions);
+                serverVersion,
+                electionTimeout,
+                requests,
+                connections,
+                httpAccess,
+                jsonGateway,
+                /* learnerReads= */ false,
+                auth,
+                extensions);
     }
 }

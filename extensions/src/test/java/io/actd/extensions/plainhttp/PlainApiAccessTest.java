@@ -90,7 +90,7 @@ class PlainApiAccessTest {
 
     @Test
     void gatewayDisabled_isNotServed() throws Exception {
-        settings.features = Set.of();
+        settings.jsonGateway = false;
         try (var server = start();
                 var client = PlainClient.of(server)) {
             assertEquals("404 404 page not found\n", summary(client.put("k", "")));

@@ -4,16 +4,14 @@ import io.actd.requests.AuthConfig;
 import io.actd.statemachine.operation.RequestLimits;
 import java.time.Duration;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Settings of the API layer. There are no defaults here, and no two components have the same type.
+ * Settings of the API layer. There are no defaults here.
  *
  * @param serverVersion the etcd version that the member reports, e.g. {@code 3.6.0} (spec MT-9)
  * @param electionTimeout the interval of the leader checks behind {@code hasleader} (spec W-29)
- * @param features the optional features that are enabled
+ * @param jsonGateway whether the API is also served as JSON (spec wire.md §8)
+ * @param learnerReads whether a learner also serves linearizable ranges, unlike in etcd (spec M-14)
  */
 public record ApiConfig(
         String serverVersion,
@@ -21,28 +19,12 @@ public record ApiConfig(
         RequestLimits requests,
         ConnectionLimits connections,
         HttpAccess httpAccess,
-        Set<ApiFeature> features,
+        boolean jsonGateway,
+        boolean learnerReads,
         AuthConfig auth,
         ApiExtensions extensions) {
     /** The maximum number of concurrent calls on one connection. */
     public static final int MAX_STREAMS = 16_384;
-
-    public ApiConfig {
-        features = Set.copyOf(features);
-    }
-
-    /** A feature that the operator can enable or disable. */
-    public enum ApiFeature {
-        /** The API is also served as JSON (spec wire.md §8). */
-        JSON_GATEWAY,
-        /** A learner also serves linearizable ranges, unlike in etcd (spec M-14). */
-        LEARNER_READS;
-
-        /** Returns the enabled features. With a switch as the predicate, the compiler checks that each one is decided. */
-        public static Set<ApiFeature> select(Predicate<ApiFeature> isEnabled) {
-            return Stream.of(values()).filter(isEnabled).collect(Collectors.toSet());
-        }
-    }
 
     /**
      * Limits on client connections.

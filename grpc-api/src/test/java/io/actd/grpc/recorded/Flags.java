@@ -51,7 +51,7 @@ final class Flags {
         settings.httpAccess = new HttpAccess(
                 Set.of(values.getOrDefault("cors", "*").split(",")),
                 Set.of(values.getOrDefault("host-whitelist", "*").split(",")));
-        if ("false".equals(values.get("enable-grpc-gateway"))) settings.features = Set.of();
+        if ("false".equals(values.get("enable-grpc-gateway"))) settings.jsonGateway = false;
         settings.auth = login();
         return settings.build("3.7.1");
     }

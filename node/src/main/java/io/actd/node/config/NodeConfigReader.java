@@ -138,10 +138,8 @@ record NodeConfigReader(FlagValues flags) {
                         new ApiConfig.KeepAlive(
                                 flags.duration("grpc-keepalive-interval"), flags.duration("grpc-keepalive-timeout"))),
                 new ApiConfig.HttpAccess(Set.copyOf(flags.list("cors")), Set.copyOf(flags.list("host-whitelist"))),
-                ApiConfig.ApiFeature.select(feature -> switch (feature) {
-                    case JSON_GATEWAY -> flags.bool("enable-grpc-gateway");
-                    case LEARNER_READS -> flags.bool("learner-linearizable-reads");
-                }),
+                /* jsonGateway= */ flags.bool("enable-grpc-gateway"),
+                /* learnerReads= */ flags.bool("learner-linearizable-reads"),
                 auth,
                 extensions);
     }
