@@ -10,7 +10,6 @@ import io.actd.node.tracing.Tracing;
 import io.actd.protocol.api.Rpc;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.Limit;
-import io.actd.requests.RequestProcessor;
 import io.actd.statemachine.operation.Operation.Priority;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
@@ -187,14 +186,7 @@ final class ApiMeters implements ApiMetrics {
         Objects.requireNonNull(rejections.get(priority)).inc();
     }
 
-    void bind(RequestProcessor processor) {
-        registry.gauges("actd_scheduler_waiting", "Tasks that wait for their turn.", List.of("class"), series -> {
-            for (var priority : Priority.values())
-                series.call(processor.scheduler().waiting(priority), label(priority));
-        });
-    }
-
-    private static String label(Priority priority) {
+    static String label(Priority priority) {
         return priority.name().toLowerCase(Locale.ROOT);
     }
 

@@ -5,23 +5,15 @@ import io.actd.grpc.metrics.HistogramBuckets;
 import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.node.config.NodeConfig;
 import io.actd.persistence.identity.MemberIds;
+import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.OperationCounters;
 import io.actd.protocol.ServerVersion;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.DoubleSupplier;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The state of the member, read at each scrape; 0 until the member is running (spec operations.md §8.1, §8.2, §8.4).
- */
-final class MemberGauges {
-    private final MetricRegistry registry;
-    private final AtomicReference<@Nullable MemberApi> member = new AtomicReference<>();
-
-    MemberGauges(MetricRegistry registry, NodeConfig config) {
-        this.registry = registry;
+/** The state of a running member, read at each scrape (spec operations.md §8.1, §8.2, §8.4). */
+record MemberGauges(MetricRegistry registry, MemberApi member) {
+    void register(NodeConfig config) {
+        registry.info("etcd_server_id", "ID of this member.", "server_id", MemberIds.hex(member.memberId()));
         registry.gauge("etcd_server_quota_backend_bytes", "Backend quota in bytes.")
                 .set((double) config.member().quotaBytes());
         registry.info(
@@ -40,43 +32,43 @@ final class MemberGauges {
     }
 
     private void registerRaftGauges() {
-        registerGauge(
+        registry.gauge(
                 "etcd_server_has_leader",
                 "Whether a leader is known.",
-                m -> m.status().hasLeader() ? 1 : 0);
-        registerGauge(
+                () -> member.status().hasLeader() ? 1 : 0);
+        registry.gauge(
                 "etcd_server_is_leader",
                 "Whether this member is the leader.",
-                m -> m.status().isLeader() ? 1 : 0);
-        registerGauge("etcd_server_is_learner", "Whether this member is a learner.", m -> m.isLearner() ? 1 : 0);
-        registerGauge("etcd_server_proposals_committed_total", "Commit index.", m -> m.status()
+                () -> member.status().isLeader() ? 1 : 0);
+        registry.gauge("etcd_server_is_learner", "Whether this member is a learner.", () -> member.isLearner() ? 1 : 0);
+        registry.gauge("etcd_server_proposals_committed_total", "Commit index.", () -> member.status()
                 .commitIndex());
-        registerGauge("etcd_server_proposals_applied_total", "Applied index.", m -> m.state()
+        registry.gauge("etcd_server_proposals_applied_total", "Applied index.", () -> member.state()
                 .appliedIndex());
-        registerGauge("etcd_server_proposals_pending", "Proposals waiting for commit.", MemberApi::pendingProposals);
+        registry.gauge("etcd_server_proposals_pending", "Proposals waiting for commit.", member::pendingProposals);
     }
 
     private void registerMembershipGauges() {
-        registerGauge(
+        registry.gauge(
                 "actd_out_of_service",
                 "Whether this member rejects clients because it is corrupt or degraded, installs a large snapshot, or is out of space.",
-                m -> m.serviceStatus().isOutOfService() ? 1 : 0);
-        registerGauge(
+                () -> member.serviceStatus().isOutOfService() ? 1 : 0);
+        registry.gauge(
                 "actd_store_damaged_records",
                 "Damaged records that are not repaired yet, up to 4096.",
-                m -> m.state().store().damage().recordCount());
-        registerGauge(
+                () -> store().damage().recordCount());
+        registry.gauge(
                 "actd_cluster_voters",
                 "Voters.",
-                m -> m.state().membership().voters().size());
-        registerGauge(
+                () -> member.state().membership().voters().size());
+        registry.gauge(
                 "actd_cluster_voters_connected",
                 "Voters that this member is, or is connected to.",
-                m -> connected(m, m.state().membership().voters()));
+                this::connectedVoters);
     }
 
-    private static long connected(MemberApi member, Set<Long> ids) {
-        return ids.stream()
+    private long connectedVoters() {
+        return member.state().membership().voters().stream()
                 .filter(id -> id == member.memberId() || member.connections().isConnected(id))
                 .count();
     }
@@ -86,28 +78,25 @@ final class MemberGauges {
         registerCounter("etcd_mvcc_put_total", "Puts applied.", OperationCounters::puts);
         registerCounter("etcd_mvcc_delete_total", "Deletions applied.", OperationCounters::deletes);
         registerCounter("etcd_mvcc_txn_total", "Reads and writes of more than one operation.", OperationCounters::txns);
-        registerGauge(
+        registry.gauge(
                 "etcd_debugging_mvcc_total_put_size_in_bytes",
                 "Total size of the keys and values put.",
-                m -> m.state().store().operations().putBytes());
-        registerGauge("etcd_mvcc_db_total_size_in_bytes", "Size of the store on disk.", m -> m.state()
+                () -> store().operations().putBytes());
+        registry.gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the store on disk.", () -> member.state()
                 .maintenance()
                 .dbSizeBytes());
-        registerGauge(
+        registry.gauge(
                 "etcd_mvcc_db_total_size_in_use_in_bytes",
                 "Size of the store that is logically in use.",
-                m -> m.state().maintenance().dbSizeInUseBytes());
+                () -> member.state().maintenance().dbSizeInUseBytes());
         registry.gauge("etcd_mvcc_db_open_read_transactions", "Always 0: reads do not open backend transactions.");
-        registerGauge("etcd_debugging_mvcc_keys_total", "Live keys.", m -> m.state()
-                .store()
-                .keyCount());
-        registerGauge("etcd_debugging_mvcc_current_revision", "Current revision.", m -> m.state()
-                .store()
-                .revision());
-        registerGauge("etcd_debugging_mvcc_compact_revision", "Revision of the last compaction.", m -> m.state()
-                .store()
-                .compactedRevision());
-        registerGauge("etcd_debugging_auth_revision", "Current auth revision.", m -> m.state()
+        registry.gauge("etcd_debugging_mvcc_keys_total", "Live keys.", () -> store().keyCount());
+        registry.gauge("etcd_debugging_mvcc_current_revision", "Current revision.", () -> store().revision());
+        registry.gauge(
+                "etcd_debugging_mvcc_compact_revision",
+                "Revision of the last compaction.",
+                () -> store().compactedRevision());
+        registry.gauge("etcd_debugging_auth_revision", "Current auth revision.", () -> member.state()
                 .auth()
                 .revision());
         registry.gauge("etcd_debugging_mvcc_pending_events_total", "Always 0: pending watch events are not counted.");
@@ -117,25 +106,12 @@ final class MemberGauges {
                 HistogramBuckets.B1);
     }
 
-    void bind(MemberApi running) {
-        member.set(running);
-        registry.info("etcd_server_id", "ID of this member.", "server_id", MemberIds.hex(running.memberId()));
-        new StateGauges(registry).register(running);
-    }
-
     private void registerCounter(String name, String help, ToLongFunction<OperationCounters> count) {
-        registry.counter(
-                name, help, fromMember(m -> count.applyAsLong(m.state().store().operations())));
+        registry.counter(name, help, () -> count.applyAsLong(store().operations()));
     }
 
-    private void registerGauge(String name, String help, ToLongFunction<MemberApi> read) {
-        registry.gauge(name, help, fromMember(read));
-    }
-
-    private DoubleSupplier fromMember(ToLongFunction<MemberApi> read) {
-        return () -> {
-            var running = member.get();
-            return running == null ? 0 : (double) read.applyAsLong(running);
-        };
+    /** A snapshot replaces the store, so each scrape asks for it again. */
+    private MvccStore store() {
+        return member.state().store();
     }
 }

@@ -1,5 +1,7 @@
 package io.actd.node.metrics;
 
+import io.actd.statemachine.operation.Operation.Priority;
+import java.util.List;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.member.MemberApi;
@@ -22,7 +24,6 @@ public final class NodeMetrics {
     private final MemberMeters member;
     private final PeerMeters peers;
     private final ApiMeters api;
-    private final MemberGauges gauges;
     private final MetricRegistry registry = new MetricRegistry();
     private final @Nullable Tracing tracing;
 
@@ -39,7 +40,6 @@ public final class NodeMetrics {
                 config.observability().extensiveMetrics(),
                 config.observability().slowUnaryRequest(),
                 tracing);
-        gauges = new MemberGauges(registry, config);
         registry.counter("actd_log_dropped_total", "Log lines dropped.", LogOutput::droppedLines);
         registry.registerProcessMetrics();
         registerGoRuntime();
@@ -87,14 +87,13 @@ public final class NodeMetrics {
         if (tracing != null) tracing.close();
     }
 
-    /** Registers the gauges of the scheduler's queues. Call it at most once. */
-    public void bindClients(RequestProcessor processor) {
-        api.bind(processor);
-    }
-
-    /** Binds the gauges of the member's state, which report 0 until then. */
-    public void bind(MemberApi running) {
-        gauges.bind(running);
+/** Registers the gauges of the member's state and of its queues. Call it once, before {@code /metrics} is served. */
+    public void bind(NodeConfig config, MemberApi running, RequestProcessor processor) {
+new MemberGauges(registry, running).register(config);
+new StateGauges(registry).register(running);
+registry.gauges("actd_scheduler_waiting", "Tasks that wait for their turn.", List.of("class"), series -> {
+for (var priority : Priority.values()) series.call(processor.scheduler().waiting(priority), ApiMeters.label(priority));
+});
     }
 
     /** Returns for how long the current sync of the WAL has been running; 0 if there is none. */

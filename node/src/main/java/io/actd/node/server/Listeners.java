@@ -123,7 +123,7 @@ final class Listeners {
     /** Returns the request processor of the member, which its health endpoints use from now on. */
     RequestProcessor bindMember(MemberApi member) {
         var processor = ApiServer.processor(system, member, apiConfig, metrics.api());
-        metrics.bindClients(processor);
+        metrics.bind(config, member, processor);
         endpoints = HttpEndpoints.withoutGateway(processor, apiConfig, metrics.api(), this::isServing);
         return processor;
     }

@@ -163,7 +163,6 @@ final class NodeInstance {
 
     /** Prepares the client ports while the member catches up. */
     void onOpened(Member.Opened report, Runnable beforeServing) throws IOException {
-        metrics.bind(report.api());
         var processor = listeners.bindMember(report.api());
         var member = new OpenedMember(
                 system, report.config(), report.api(), processor, mode instanceof StartMode.Restart, listeners::status);

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Map;
+import io.actd.grpc.TestServer;
 import io.actd.grpc.metrics.ApiMetrics.Format;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.CommandLine;
@@ -34,14 +36,8 @@ class NodeMetricsTest {
     void newNode_exportsAlertMetrics() throws Exception {
         var text = text(metrics());
         for (var name : List.of(
-                "etcd_server_has_leader",
                 "etcd_server_leader_changes_seen_total",
-                "etcd_server_proposals_committed_total",
-                "etcd_server_proposals_applied_total",
-                "etcd_server_proposals_pending",
                 "etcd_server_proposals_failed_total",
-                "etcd_mvcc_db_total_size_in_bytes",
-                "etcd_mvcc_db_total_size_in_use_in_bytes",
                 "etcd_disk_wal_fsync_duration_seconds_count",
                 "etcd_disk_backend_commit_duration_seconds_count",
                 "etcd_network_client_grpc_received_bytes_total",
@@ -57,8 +53,18 @@ class NodeMetricsTest {
                 "etcd_snap_db_save_total_duration_seconds_count")) {
             assertTrue(text.contains("\n" + name + " 0\n"), name);
         }
+}
+
+@Test // §8
+void runningMember_exportsItsState() throws Exception {
+try (var server = TestServer.start(dir)) {
+var metrics = metrics();
+metrics.bind(NodeConfig.parse(Map.of()), server.member(), server.processor());
+var text = text(metrics);
+for (var name : List.of("etcd_server_proposals_committed_total","etcd_server_proposals_applied_total","etcd_server_proposals_pending","etcd_mvcc_db_total_size_in_bytes","etcd_mvcc_db_total_size_in_use_in_bytes")) { assertTrue(text.contains("\n" + name + " "), name); }
+assertTrue(text.contains("\netcd_server_has_leader 1\n"));
         assertTrue(text.contains("\netcd_server_quota_backend_bytes 2.147483648E9\n"));
-        assertTrue(text.contains("# TYPE etcd_server_proposals_committed_total gauge\n"));
+        assertTrue(text.contains("# TYPE etcd_server_proposals_committed_total gauge\n"));}
     }
 
     @Test // OP-80
