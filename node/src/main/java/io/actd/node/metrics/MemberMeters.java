@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The metrics that a member's actors record (spec operations.md §8.1, §8.2, §8.4). */
-final class MemberMeters implements MemberMetrics {
+public final class MemberMeters implements MemberMetrics {
     /** The values of the {@code op} label that are exported from startup. */
     private static final List<String> OPS = List.of(
             "Put",
@@ -160,7 +160,8 @@ final class MemberMeters implements MemberMetrics {
         snapshots = new SnapshotMeters(registry);
     }
 
-    long pendingFsyncMillis() {
+    /** Returns for how long the current sync of the WAL has been running; 0 if there is none. */
+    public long pendingFsyncMillis() {
         long start = fsyncStartNanos;
         return start == 0 ? 0 : (System.nanoTime() - start) / 1_000_000;
     }

@@ -132,7 +132,7 @@ final class Listeners {
     NodeStatus status() {
         int connections =
                 clientPorts.stream().mapToInt(ClientPort::connectionCount).sum();
-        return new NodeStatus(connections, metrics.pendingFsyncMillis(), security.certificates());
+        return new NodeStatus(connections, metrics.member().pendingFsyncMillis(), security.certificates());
     }
 
     /** True from the moment the last client port is open until a shutdown begins. */

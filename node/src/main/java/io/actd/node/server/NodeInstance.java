@@ -100,7 +100,7 @@ final class NodeInstance {
         var memory = MemoryBudgets.ofProcess();
         onClose.accept(MemoryBudgets::leaveProcess);
         this.environment = new Environment(clock, new SystemDisk(), random, failpoints, memory, this::onProgress);
-        this.metrics = new NodeMetrics(config);
+        this.metrics = NodeMetrics.create(config);
         onClose.accept(metrics::close);
         try {
             this.extensions =

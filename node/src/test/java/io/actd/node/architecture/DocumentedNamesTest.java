@@ -51,7 +51,7 @@ class DocumentedNamesTest {
         assertFalse(used.isEmpty());
         used.removeAll(matches(Pattern.compile("\"([a-z]+_[a-z_]+)\""), CODE));
         // The Prometheus client defines the process metrics.
-        var scrape = new NodeMetrics(NodeConfig.parse(Map.of())).api().exposition(Format.TEXT);
+        var scrape = NodeMetrics.create(NodeConfig.parse(Map.of())).api().exposition(Format.TEXT);
         used.removeAll(matches(Pattern.compile("(?m)^(process_\\w+) "), new String(scrape, StandardCharsets.UTF_8)));
         assertEquals(new TreeSet<>(), used);
     }

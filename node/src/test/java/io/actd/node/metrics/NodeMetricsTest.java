@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Spec operations.md §8. */
 class NodeMetricsTest {
     private static NodeMetrics metrics(String... args) throws Exception {
-        return new NodeMetrics(NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of(args))));
+        return NodeMetrics.create(NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of(args))));
     }
 
     private static String text(NodeMetrics metrics) {
