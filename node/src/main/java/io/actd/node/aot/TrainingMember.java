@@ -8,8 +8,8 @@ import io.actd.node.tls.SelfSignedCertificate;
 import io.actd.node.tls.TlsSettings;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.protocol.TlsException;
+import io.grpc.Deadline;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.Proxy;
@@ -35,6 +35,7 @@ final class TrainingMember implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final String READY = "ready to serve client requests";
     private static final long STOP_SECONDS = 120;
+    private static final long POLL_INTERVAL_MILLIS = 20;
 
     /** The OS assigns ephemeral ports above this one, so they could be taken before a member binds them. */
     private static final int EPHEMERAL_PORTS_START = 32_000;
@@ -46,12 +47,12 @@ final class TrainingMember implements AutoCloseable {
 
     private final Path workDir;
 
-    private final TrainingDeadline deadline;
+    private final Deadline deadline;
     private final int clientPort;
     private final int peerPort;
     private @Nullable Process process;
 
-    TrainingMember(String name, Path workDir, TrainingDeadline deadline) throws IOException {
+    TrainingMember(String name, Path workDir, Deadline deadline) throws IOException {
         this.name = name;
         this.workDir = workDir;
         this.deadline = deadline;
@@ -90,7 +91,7 @@ final class TrainingMember implements AutoCloseable {
 
     private RpcClient connect(String scheme, @Nullable Path caFile) {
         var endpoint = URI.create(scheme + "://" + HOST + ":" + clientPort);
-        var timeout = Duration.ofNanos(Math.max(1, deadline.nanosLeft()));
+        var timeout = Duration.ofNanos(Math.max(1, deadline.timeRemaining(TimeUnit.NANOSECONDS)));
         var tls = new TlsOptions(caFile, null, null, false);
         return new RpcClient(new RpcClient.Settings(List.of(endpoint), tls, timeout, timeout, "", "", ""));
     }
@@ -114,7 +115,7 @@ final class TrainingMember implements AutoCloseable {
     private void fetch(String path, String body) throws IOException {
         var connection =
                 URI.create("http://" + HOST + ":" + clientPort + path).toURL().openConnection(Proxy.NO_PROXY);
-        connection.setReadTimeout(Math.clamp(deadline.nanosLeft() / 1_000_000, 1, Integer.MAX_VALUE));
+        connection.setReadTimeout(Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS), 1, Integer.MAX_VALUE));
         connection.setDoOutput(!body.isEmpty());
         if (!body.isEmpty()) connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
         try (var response = connection.getInputStream()) {
@@ -165,17 +166,10 @@ final class TrainingMember implements AutoCloseable {
         process = started;
         // An interrupted build leaves no member running.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> kill(started)));
-        deadline.await(name + "'s start", () -> {
-            if (!started.isAlive()) throw new IllegalStateException(name + " exited: " + read(log));
-            return read(log).contains(READY);
-        });
-    }
-
-    private static String read(Path log) {
-        try {
-            return Files.readString(log);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        while (!Files.readString(log).contains(READY)) {
+            if (!started.isAlive()) throw new IllegalStateException(name + " exited: " + Files.readString(log));
+            if (deadline.isExpired()) throw new IllegalStateException(name + "'s start took too long");
+            Thread.sleep(POLL_INTERVAL_MILLIS);
         }
     }
 

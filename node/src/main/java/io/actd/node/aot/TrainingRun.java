@@ -9,6 +9,7 @@ import io.actd.protocol.api.MemberRemoveRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
+import io.grpc.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +45,7 @@ public final class TrainingRun {
         // Not on the common pool, which may have one thread: the shutdown hook needs it to await the member.
         ProcessHandle.of(Long.parseLong(args[3])).ifPresent(owner -> owner.onExit()
                 .thenRun(Thread.ofPlatform().unstarted(() -> System.exit(INTERRUPTED))::start));
-        var deadline = new TrainingDeadline();
+        var deadline = Deadline.after(5, TimeUnit.MINUTES); // a slow host must not stall the build
         var workDir = Path.of(args[1]);
         try (var trained = new TrainingMember("m1", workDir, deadline)) {
             var peers =
@@ -55,7 +56,7 @@ public final class TrainingRun {
             var started =
                     peers.stream().map(peer -> peer.startEmbedded(cluster)).toList();
             trained.startProcess(args[0], args[2], cluster);
-            for (var peer : started) peer.get(deadline.nanosLeft(), TimeUnit.NANOSECONDS);
+            for (var peer : started) peer.get(deadline.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS);
             run(trained, peers);
         } catch (Throwable e) { // the embedded members would keep the JVM running
             LoggerFactory.getLogger(TrainingRun.class).error("the training run failed", e);
