@@ -1,17 +1,16 @@
 package io.actd.node.tls;
 
+import com.google.common.util.concurrent.RateLimiter;
 import io.actd.grpc.auth.CommonName;
 import io.actd.protocol.CaTrustManager;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,7 +19,6 @@ import org.slf4j.LoggerFactory;
 /** A trust manager that checks the CA, then revocation, then the allowed names. */
 final class CertificateVerifier extends CaTrustManager {
     private static final Logger log = LoggerFactory.getLogger(CertificateVerifier.class);
-    private static final long WARN_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** The JDK's default limit for a chain. It bounds the signatures that a stranger can have verified. */
     private static final int MAX_PATH_CANDIDATES = 10;
@@ -29,7 +27,7 @@ final class CertificateVerifier extends CaTrustManager {
         void check(X509Certificate[] path) throws CertificateException;
     }
 
-    private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARN_INTERVAL_NANOS);
+    private final RateLimiter warnings = RateLimiter.create(1);
     private final TlsSettings settings;
     private final @Nullable X509CRL revoked;
 
@@ -124,11 +122,9 @@ final class CertificateVerifier extends CaTrustManager {
         }
     }
 
-    /** Logs at most once a second, so that an attacker cannot flood the log. */
+    /** Logs at most once a second on average, so that an attacker cannot flood the log. */
     private void warn(X509Certificate[] chain, CertificateException error) {
-        long now = System.nanoTime();
-        long before = warnedNanos.get();
-        if (now - before < WARN_INTERVAL_NANOS || !warnedNanos.compareAndSet(before, now)) return;
+        if (!warnings.tryAcquire()) return;
         log.atWarn()
                 .addKeyValue("subject", chain[0].getSubjectX500Principal())
                 .addKeyValue("serial", chain[0].getSerialNumber().toString(16))
