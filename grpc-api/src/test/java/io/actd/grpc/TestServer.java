@@ -23,6 +23,7 @@ import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.rpc.FrameValidator;
 import io.actd.grpc.transport.ClientPort;
 import io.actd.grpc.transport.ListenEndpoint;
+import io.actd.grpc.transport.StatusGate;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
@@ -261,7 +262,11 @@ public final class TestServer implements AutoCloseable {
         var processor = ApiServer.processor(system, member, config, options.metrics);
         var api = new ApiServer(system, processor, config, options.metrics, serving::get);
         var server = api.bind(
-                new ListenEndpoint(new InetSocketAddress("127.0.0.1", 0), options.tls == null, options.tls),
+                new ListenEndpoint(
+                        new InetSocketAddress("127.0.0.1", 0),
+                        options.tls == null,
+                        options.tls,
+                        StatusGate.unrestricted()),
                 TrafficType.ALL);
         return new TestServer(system, member, processor, api, server, serving);
     }

@@ -28,11 +28,6 @@ public record ListenEndpoint(
         if (!plaintext && tls == null) throw new IllegalArgumentException(address + " would serve nothing");
     }
 
-    /** Creates an endpoint that serves all requests. */
-    public ListenEndpoint(SocketAddress address, boolean plaintext, @Nullable Supplier<SslContext> tls) {
-        this(address, plaintext, tls, StatusGate.unrestricted());
-    }
-
     static ApplicationProtocolConfig alpn(String... protocols) {
         return new ApplicationProtocolConfig(
                 ApplicationProtocolConfig.Protocol.ALPN,

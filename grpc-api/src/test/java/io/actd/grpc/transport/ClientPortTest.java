@@ -76,7 +76,9 @@ class ClientPortTest {
     @Test
     void portWithBothSchemes_servesPlaintextAndTls() throws Exception {
         int port = member.api()
-                .bind(new ListenEndpoint(ANY_PORT, true, certificates.server(false)), TrafficType.ALL)
+                .bind(
+                        new ListenEndpoint(ANY_PORT, true, certificates.server(false), StatusGate.unrestricted()),
+                        TrafficType.ALL)
                 .port();
         assertTrue(get(new Socket("127.0.0.1", port)).contains("etcdserver"));
         assertTrue(get(certificates.client("").getSocketFactory().createSocket("127.0.0.1", port))
@@ -99,7 +101,7 @@ class ClientPortTest {
             var written = new CompletableFuture<Void>();
             var config = TestApiConfig.defaults("3.6.0");
             var port = new ClientPort(
-                    new ListenEndpoint(ANY_PORT, true, null),
+                    new ListenEndpoint(ANY_PORT, true, null, StatusGate.unrestricted()),
                     request -> {
                         if (request.getUri().path().equals("/version")) handledBeforeOther.complete(handled.get());
                         else if (handled.incrementAndGet() == 1) written.join();
@@ -129,7 +131,9 @@ class ClientPortTest {
     @Test
     void http2RequestRejectedBeforeItsBodyIsRead_uploadCompletes() throws Exception {
         int port = member.api()
-                .bind(new ListenEndpoint(ANY_PORT, false, certificates.server(false)), TrafficType.ALL)
+                .bind(
+                        new ListenEndpoint(ANY_PORT, false, certificates.server(false), StatusGate.unrestricted()),
+                        TrafficType.ALL)
                 .port();
         var put = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + "/v3/missing"))
                 .PUT(HttpRequest.BodyPublishers.ofByteArray(new byte[1 << 20]))
@@ -159,7 +163,9 @@ class ClientPortTest {
         logger.addAppender(appender);
         try {
             int port = member.api()
-                    .bind(new ListenEndpoint(ANY_PORT, false, certificates.server(false)), TrafficType.ALL)
+                    .bind(
+                            new ListenEndpoint(ANY_PORT, false, certificates.server(false), StatusGate.unrestricted()),
+                            TrafficType.ALL)
                     .port();
             var socket = new Socket("127.0.0.1", port);
             var address = socket.getLocalSocketAddress().toString();
@@ -176,7 +182,7 @@ class ClientPortTest {
     void unixSocket_replacesAStaleFileButNotALiveOne(@TempDir Path dir) throws Exception {
         var address = UnixDomainSocketAddress.of(dir.resolve("s"));
         ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(address).close();
-        var endpoint = new ListenEndpoint(address, true, null);
+        var endpoint = new ListenEndpoint(address, true, null, StatusGate.unrestricted());
         var server = member.api().bind(endpoint, TrafficType.ALL);
         assertThrows(IOException.class, () -> member.api().bind(endpoint, TrafficType.ALL));
         try (var client = SocketChannel.open(address)) {
@@ -191,7 +197,7 @@ class ClientPortTest {
     @Test
     void regularFileAtSocketPath_isKept(@TempDir Path dir) throws Exception {
         var file = Files.writeString(dir.resolve("s"), "data");
-        var endpoint = new ListenEndpoint(UnixDomainSocketAddress.of(file), true, null);
+        var endpoint = new ListenEndpoint(UnixDomainSocketAddress.of(file), true, null, StatusGate.unrestricted());
         assertThrows(IOException.class, () -> member.api().bind(endpoint, TrafficType.ALL));
         assertEquals("data", Files.readString(file));
     }

@@ -220,7 +220,7 @@ final class Listeners {
         boolean tls = shared.stream().anyMatch(Url::secure);
         Supplier<SslContext> context = () -> security.clients().orElseThrow().clientPort(gate.alpn());
         // Loads the native library now, and not on an event loop.
-        if (tls) security.clients().orElseThrow().clientPort();
+        if (tls) security.clients().orElseThrow().clientPort(ListenEndpoint.ALPN);
         try {
             return binder.bind(new ListenEndpoint(address(url), plaintext, tls ? context : null, gate));
         } catch (IOException e) {

@@ -1,6 +1,5 @@
 package io.actd.node.tls;
 
-import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;
 import io.actd.protocol.ServerNames;
@@ -314,12 +313,7 @@ public final class TlsContext {
                 .build();
     }
 
-    /** The context for a new connection to a client port. */
-    public SslContext clientPort() {
-        return clientPort(ListenEndpoint.ALPN);
-    }
-
-    /** Like {@link #clientPort()}, with other protocols than {@link ListenEndpoint#ALPN}. */
+    /** Returns the context for a new connection to a client port, which offers these protocols. */
     public SslContext clientPort(ApplicationProtocolConfig alpn) {
         return current().clientPorts().apply(alpn);
     }

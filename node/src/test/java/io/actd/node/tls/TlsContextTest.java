@@ -11,6 +11,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.actd.grpc.auth.CommonName;
+import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsException;
@@ -207,7 +208,7 @@ class TlsContextTest {
     }
 
     private static SSLEngine clientPort(TlsContext context) {
-        return context.clientPort().newEngine(ByteBufAllocator.DEFAULT);
+        return context.clientPort(ListenEndpoint.ALPN).newEngine(ByteBufAllocator.DEFAULT);
     }
 
     @ParameterizedTest
@@ -216,7 +217,7 @@ class TlsContextTest {
         ca.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), true, "127.0.0.1");
         var client = TlsContext.open(settings("client"));
         var server = TlsContext.open(settings("kind"));
-        assertEquals(openSsl, server.clientPort() instanceof OpenSslContext);
+        assertEquals(openSsl, server.clientPort(ListenEndpoint.ALPN) instanceof OpenSslContext);
         for (int i = 0; i < 2; i++) { // the second one may resume the session
             var engine = clientPort(server);
             handshake(client.client("127.0.0.1", 1), engine);
@@ -243,7 +244,8 @@ class TlsContextTest {
     void noClientCertificates_usesOpenSslUnlessTheJdkIsChosen(TlsSettings.Provider provider, boolean openSsl)
             throws Exception {
         var anybody = new TlsSettings.Trust(Optional.empty(), false, Optional.empty(), List.of(), List.of());
-        assertEquals(openSsl, open(anybody, "TLSv1.3", provider).clientPort() instanceof OpenSslContext);
+        assertEquals(
+                openSsl, open(anybody, "TLSv1.3", provider).clientPort(ListenEndpoint.ALPN) instanceof OpenSslContext);
     }
 
     private TlsContext open(TlsSettings.Trust trust, String version, TlsSettings.Provider provider)
@@ -271,7 +273,7 @@ class TlsContextTest {
         Files.move(elsewhere.resolve("ca.crt"), directory.resolve("namesake.crt"));
         write("leaf.crt", pem(content.split(" ")));
         var context = TlsContext.open(settings("leaf"));
-        assertEquals(bits == 256, context.clientPort() instanceof OpenSslContext);
+        assertEquals(bits == 256, context.clientPort(ListenEndpoint.ALPN) instanceof OpenSslContext);
         handshake(context.client("127.0.0.1", 1), context.server());
         handshake(context.client("127.0.0.1", 1), clientPort(context));
     }
