@@ -3,6 +3,7 @@ package io.actd.actors;
 import com.google.protobuf.Message;
 import io.actd.actors.api.Ask;
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.MemberCounter;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.MemberMetrics;
@@ -271,7 +272,7 @@ final class MemberFacade implements MemberApi {
     void promote(long learner, ResponseCallback callback) {
         proposeChange(new MemberChange.Promote(learner), outcome -> {
             switch (outcome) {
-                case Outcome.Success ok -> metrics.learnerPromoted();
+                case Outcome.Success ok -> metrics.count(MemberCounter.LEARNERS_PROMOTED, 1);
                 case Outcome.Failure failure ->
                     metrics.learnerNotPromoted(failure.error().text());
             }

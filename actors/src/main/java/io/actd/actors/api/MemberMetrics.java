@@ -33,21 +33,12 @@ public interface MemberMetrics extends WalMetrics, MemberListener {
     /** Records that this member knows the log to be committed up to {@code index}. */
     default void committed(long index) {}
 
-    default void proposalFailed() {}
+    /** Adds an amount, which must not be negative, to a counter. */
+    default void count(MemberCounter counter, long amount) {}
 
     default void slowReadIndex() {}
 
-    default void readIndexFailed() {}
-
     default void leaseGranted(long ttlSeconds) {}
-
-    default void leaseRevoked() {}
-
-    default void leaseRenewed() {}
-
-    default void leaseExpired() {}
-
-    default void watchEventsSent(int events) {}
 
     default void watchers(int watchers, int slowWatchers, int streams) {}
 
@@ -64,11 +55,6 @@ public interface MemberMetrics extends WalMetrics, MemberListener {
 
     /** Records the time between a heartbeat to a peer and its response. */
     default void roundTrip(long peer, long nanos) {}
-
-    default void heartbeatLate() {}
-
-    /** Records that this member, as leader, promoted a learner. */
-    default void learnerPromoted() {}
 
     /**
      * Records a failed promotion.

@@ -1,5 +1,6 @@
 package io.actd.actors.lease;
 
+import io.actd.actors.api.MemberCounter;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ReadApi;
 import io.actd.protocol.EtcdError;
@@ -78,7 +79,7 @@ record LeaseRequestHandler(
             lease.renewals.add(keepAlive);
         } else {
             leases.renew(lease, leadership.nowMillis());
-            metrics.leaseRenewed();
+            metrics.count(MemberCounter.LEASES_RENEWED, 1);
             keepAlive.respond(member, lease.ttlSeconds);
         }
     }

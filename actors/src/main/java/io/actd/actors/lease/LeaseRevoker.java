@@ -1,5 +1,6 @@
 package io.actd.actors.lease;
 
+import io.actd.actors.api.MemberCounter;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ReadApi;
 import io.actd.protocol.EtcdError;
@@ -65,7 +66,7 @@ final class LeaseRevoker {
         if (lease == large) large = null;
         var leases = leadership.leases();
         if (leases == null) return;
-        if (outcome instanceof Outcome.Success) metrics.leaseExpired();
+        if (outcome instanceof Outcome.Success) metrics.count(MemberCounter.LEASES_EXPIRED, 1);
         // After a new grant or a new promotion, the ID belongs to another object.
         if (leases.find(lease.id) == lease) {
             long now = leadership.nowMillis();

@@ -1,5 +1,6 @@
 package io.actd.actors.lease;
 
+import io.actd.actors.api.MemberCounter;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
@@ -223,7 +224,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     }
 
     private void onRevoked(long leaseId) {
-        metrics.leaseRevoked();
+        metrics.count(MemberCounter.LEASES_REVOKED, 1);
         revoker.onRevoked(leaseId);
     }
 

@@ -2,6 +2,7 @@ package io.actd.actors.raft;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import io.actd.actors.api.MemberCounter;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.applier.PendingResponses;
@@ -117,7 +118,7 @@ final class ClientRequests {
         for (long requestId : rejection.requestIds()) {
             // A request that is no longer proposed in that term may be on its way to a later leader.
             if (!pending.isProposedIn(rejection.term(), requestId)) continue;
-            dependencies.metrics().proposalFailed();
+            dependencies.metrics().count(MemberCounter.PROPOSALS_FAILED, 1);
             pending.complete(requestId, Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
         }
     }
@@ -133,7 +134,7 @@ final class ClientRequests {
             if (outcome instanceof Outcome.Failure) return; // the requests may still be applied, or else time out
             for (long requestId : requestIds) {
                 if (pending.complete(requestId, Outcome.failure(EtcdError.TIMEOUT_CONNECTION_LOST)))
-                    dependencies.metrics().proposalFailed();
+                    dependencies.metrics().count(MemberCounter.PROPOSALS_FAILED, 1);
             }
         });
     }
@@ -179,7 +180,7 @@ final class ClientRequests {
 
     private void reject(ConfChangeProposal change, EtcdError error) {
         changes.reject(change, error);
-        if (change.requestId() != 0) dependencies.metrics().proposalFailed();
+        if (change.requestId() != 0) dependencies.metrics().count(MemberCounter.PROPOSALS_FAILED, 1);
     }
 
     // ---- timeouts
@@ -197,12 +198,12 @@ final class ClientRequests {
         int slowReads = reads.countSlow(now - SLOW_READ_NANOS);
         for (int i = 0; i < slowReads; i++) dependencies.metrics().slowReadIndex();
         int lateReads = reads.expire(deadline, EtcdError.TIMEOUT) + batcher.expireReads(deadline, EtcdError.TIMEOUT);
-        for (int i = 0; i < lateReads; i++) dependencies.metrics().readIndexFailed();
+        dependencies.metrics().count(MemberCounter.READ_INDEXES_FAILED, lateReads);
         int proposals = changes.expire(deadline, status.hasLeader() ? EtcdError.TIMEOUT : EtcdError.DEADLINE_EXCEEDED);
         // Proposals that never reached the Raft core will not be applied (spec LM-1). All others still may be.
         if (!status.hasLeader()) proposals += batcher.expireProposals(deadline, EtcdError.DEADLINE_EXCEEDED);
         proposals += pending.expire(deadline, received -> timeouts.classify(received, now, status, membership));
-        for (int i = 0; i < proposals; i++) dependencies.metrics().proposalFailed();
+        dependencies.metrics().count(MemberCounter.PROPOSALS_FAILED, proposals);
     }
 
     private long nanoTime() {

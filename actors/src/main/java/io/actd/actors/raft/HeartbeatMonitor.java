@@ -1,5 +1,6 @@
 package io.actd.actors.raft;
 
+import io.actd.actors.api.MemberCounter;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.persistence.environment.Clock;
 import io.actd.raft.Message;
@@ -55,7 +56,7 @@ final class HeartbeatMonitor {
         long now = clock.nanoTime();
         var peer = peers.computeIfAbsent(heartbeat.to(), id -> new PeerTiming(now));
         if (now - peer.sentNanos > lateNanos) {
-            metrics.heartbeatLate();
+            metrics.count(MemberCounter.LATE_HEARTBEATS, 1);
             log.atWarn()
                     .addKeyValue("to", Long.toHexString(heartbeat.to()))
                     .addKeyValue("exceeded-duration", Duration.ofNanos(now - peer.sentNanos - lateNanos))

@@ -1,5 +1,6 @@
 package io.actd.actors.raft;
 
+import io.actd.actors.api.MemberCounter;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.protocol.EtcdError;
@@ -74,7 +75,7 @@ final class RequestBatcher {
     }
 
     void reject(CommandPayload command, EtcdError error) {
-        metrics.proposalFailed();
+        metrics.count(MemberCounter.PROPOSALS_FAILED, 1);
         pending.complete(command.requestId(), Outcome.failure(error));
     }
 

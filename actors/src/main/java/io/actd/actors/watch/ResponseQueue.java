@@ -1,5 +1,6 @@
 package io.actd.actors.watch;
 
+import io.actd.actors.api.MemberCounter;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.api.WatchResponse;
@@ -55,7 +56,7 @@ final class ResponseQueue {
     void addEvents(Watcher watch, long headerRevision, SharedEvents events) {
         if (events.list().isEmpty()) return;
         watch.idle = false;
-        metrics.watchEventsSent(events.list().size());
+        metrics.count(MemberCounter.WATCH_EVENTS_SENT, events.list().size());
         add(WatchResponses.head(headers.at(headerRevision), watch.spec.id()), events);
     }
 
@@ -83,7 +84,7 @@ final class ResponseQueue {
     /** Sends a response ahead of the queue. The sink must not be busy. */
     void sendNow(Watcher watch, DeferredWatchResponse response) {
         watch.idle = false;
-        metrics.watchEventsSent(response.eventCount());
+        metrics.count(MemberCounter.WATCH_EVENTS_SENT, response.eventCount());
         busy = true;
         sink.send(List.of(response));
     }

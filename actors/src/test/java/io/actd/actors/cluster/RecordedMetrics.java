@@ -1,5 +1,6 @@
 package io.actd.actors.cluster;
 
+import io.actd.actors.api.MemberCounter;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.peer.PeerMetrics;
@@ -40,8 +41,9 @@ final class RecordedMetrics implements MemberMetrics, PeerMetrics {
     }
 
     @Override
-    public void proposalFailed() {
-        counts.merge("proposal failed", 1, Integer::sum);
+    public void count(MemberCounter counter, long amount) {
+        if (counter == MemberCounter.PROPOSALS_FAILED) counts.merge("proposal failed", (int) amount, Integer::sum);
+        if (counter == MemberCounter.LEARNERS_PROMOTED) counts.merge("promoted", (int) amount, Integer::sum);
     }
 
     @Override
@@ -52,11 +54,6 @@ final class RecordedMetrics implements MemberMetrics, PeerMetrics {
     @Override
     public void receiveFailed(long peer) {
         counts.merge("receive failed", 1, Integer::sum);
-    }
-
-    @Override
-    public void learnerPromoted() {
-        counts.merge("promoted", 1, Integer::sum);
     }
 
     @Override

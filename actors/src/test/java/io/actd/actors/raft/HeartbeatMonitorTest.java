@@ -2,6 +2,7 @@ package io.actd.actors.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.actd.actors.api.MemberCounter;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.member.ManualClock;
 import io.actd.raft.Message;
@@ -21,8 +22,8 @@ class HeartbeatMonitorTest {
         }
 
         @Override
-        public void heartbeatLate() {
-            reported.add("late");
+        public void count(MemberCounter counter, long amount) {
+            if (counter == MemberCounter.LATE_HEARTBEATS && amount == 1) reported.add("late");
         }
     };
     private final HeartbeatMonitor heartbeats =

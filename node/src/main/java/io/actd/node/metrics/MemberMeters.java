@@ -2,6 +2,7 @@ package io.actd.node.metrics;
 
 import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
+import io.actd.actors.api.MemberCounter;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.SnapshotMetrics;
@@ -15,9 +16,11 @@ import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,15 +52,10 @@ public final class MemberMeters implements MemberMetrics {
     private final DistributionDataPoint backendCommit;
     private final MetricFamily<DistributionDataPoint> apply;
     private final Map<String, DistributionDataPoint> applied = new HashMap<>();
-    private final CounterDataPoint proposalsFailed;
+    private final Map<MemberCounter, CounterDataPoint> counters = new EnumMap<>(MemberCounter.class);
     private final CounterDataPoint leaderChanges;
     private final CounterDataPoint slowReadIndexes;
-    private final CounterDataPoint readIndexesFailed;
     private final CounterDataPoint leasesGranted;
-    private final CounterDataPoint leasesRevoked;
-    private final CounterDataPoint leasesRenewed;
-    private final CounterDataPoint leasesExpired;
-    private final CounterDataPoint events;
     private final GaugeDataPoint watchers;
     private final GaugeDataPoint slowWatchers;
     private final GaugeDataPoint watchStreams;
@@ -70,8 +68,6 @@ public final class MemberMeters implements MemberMetrics {
     private final DistributionDataPoint leaseTtls;
     private final GaugeDataPoint installing;
     private final MetricFamily<DistributionDataPoint> roundTrips;
-    private final CounterDataPoint lateHeartbeats;
-    private final CounterDataPoint promotions;
     private final CounterDataPoint repairedRecords;
     private final CounterDataPoint replacedStores;
     private final MetricFamily<CounterDataPoint> failedPromotions;
@@ -91,6 +87,8 @@ public final class MemberMeters implements MemberMetrics {
         this.defrags = defrags;
         this.tracing = tracing;
         this.slowApply = slowApply;
+        for (var counter : MemberCounter.values())
+            counters.put(counter, registry.counter(counter.metric, counter.help));
         walFsync = registry.histogram(
                 "etcd_disk_wal_fsync_duration_seconds", "Latency of WAL fsyncs.", HistogramBuckets.B1);
         walWrite = registry.histogram(
@@ -106,17 +104,10 @@ public final class MemberMeters implements MemberMetrics {
                 "op",
                 "success");
         for (var op : OPS) applied.put(op, apply.with("v3", op, "true"));
-        proposalsFailed = registry.counter("etcd_server_proposals_failed_total", "Proposals that failed or timed out.");
         leaderChanges = registry.counter("etcd_server_leader_changes_seen_total", "Leader changes seen.");
         slowReadIndexes =
                 registry.counter("etcd_server_slow_read_indexes_total", "ReadIndex requests that were retried.");
-        readIndexesFailed =
-                registry.counter("etcd_server_read_indexes_failed_total", "ReadIndex requests that failed.");
         leasesGranted = registry.counter("etcd_debugging_lease_granted_total", "Leases granted.");
-        leasesRevoked = registry.counter("etcd_debugging_lease_revoked_total", "Leases revoked.");
-        leasesRenewed = registry.counter("etcd_debugging_lease_renewed_total", "Leases renewed, seen by the leader.");
-        leasesExpired = registry.counter("etcd_debugging_server_lease_expired_total", "Leases expired.");
-        events = registry.counter("etcd_debugging_mvcc_events_total", "Watch events sent.");
         watchers = registry.gauge("etcd_debugging_mvcc_watcher_total", "Active watchers.");
         slowWatchers = registry.gauge("etcd_debugging_mvcc_slow_watcher_total", "Unsynced watchers.");
         watchStreams = registry.gauge("etcd_debugging_mvcc_watch_stream_total", "Watch streams.");
@@ -147,9 +138,6 @@ public final class MemberMeters implements MemberMetrics {
                 "Round-trip time of heartbeats, measured by the leader.",
                 HistogramBuckets.B2,
                 "To");
-        lateHeartbeats = registry.counter(
-                "etcd_server_heartbeat_send_failures_total", "Heartbeats that could not be sent in time.");
-        promotions = registry.counter("etcd_server_learner_promote_successes", "Learners promoted.");
         repairedRecords =
                 registry.counter("actd_store_repaired_records_total", "Damaged records that were fetched from a peer.");
         replacedStores =
@@ -221,8 +209,8 @@ public final class MemberMeters implements MemberMetrics {
     }
 
     @Override
-    public void proposalFailed() {
-        proposalsFailed.inc();
+    public void count(MemberCounter counter, long amount) {
+        Objects.requireNonNull(counters.get(counter)).inc(amount);
     }
 
     @Override
@@ -239,19 +227,9 @@ public final class MemberMeters implements MemberMetrics {
     }
 
     @Override
-    public void readIndexFailed() {
-        readIndexesFailed.inc();
-    }
-
-    @Override
     public void leaseGranted(long ttlSeconds) {
         leasesGranted.inc();
         leaseTtls.observe((double) ttlSeconds);
-    }
-
-    @Override
-    public void leaseRevoked() {
-        leasesRevoked.inc();
     }
 
     @Override
@@ -267,21 +245,6 @@ public final class MemberMeters implements MemberMetrics {
     @Override
     public void committed(long index) {
         if (tracing != null) tracing.committed(index);
-    }
-
-    @Override
-    public void leaseRenewed() {
-        leasesRenewed.inc();
-    }
-
-    @Override
-    public void leaseExpired() {
-        leasesExpired.inc();
-    }
-
-    @Override
-    public void watchEventsSent(int sent) {
-        events.inc(sent);
     }
 
     @Override
@@ -312,16 +275,6 @@ public final class MemberMeters implements MemberMetrics {
     @Override
     public void roundTrip(long peer, long nanos) {
         roundTrips.with(MemberIds.hex(peer)).observe(nanosToSeconds(nanos));
-    }
-
-    @Override
-    public void heartbeatLate() {
-        lateHeartbeats.inc();
-    }
-
-    @Override
-    public void learnerPromoted() {
-        promotions.inc();
     }
 
     @Override

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.Map;
+import io.actd.actors.api.MemberCounter;
 import io.actd.grpc.TestServer;
 import io.actd.grpc.metrics.ApiMetrics.Format;
 import io.actd.node.config.NodeConfig;
@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,18 +54,26 @@ class NodeMetricsTest {
                 "etcd_snap_db_save_total_duration_seconds_count")) {
             assertTrue(text.contains("\n" + name + " 0\n"), name);
         }
-}
+    }
 
-@Test // §8
-void runningMember_exportsItsState() throws Exception {
-try (var server = TestServer.start(dir)) {
-var metrics = metrics();
-metrics.bind(NodeConfig.parse(Map.of()), server.member(), server.processor());
-var text = text(metrics);
-for (var name : List.of("etcd_server_proposals_committed_total","etcd_server_proposals_applied_total","etcd_server_proposals_pending","etcd_mvcc_db_total_size_in_bytes","etcd_mvcc_db_total_size_in_use_in_bytes")) { assertTrue(text.contains("\n" + name + " "), name); }
-assertTrue(text.contains("\netcd_server_has_leader 1\n"));
-        assertTrue(text.contains("\netcd_server_quota_backend_bytes 2.147483648E9\n"));
-        assertTrue(text.contains("# TYPE etcd_server_proposals_committed_total gauge\n"));}
+    @Test // §8
+    void runningMember_exportsItsState() throws Exception {
+        try (var server = TestServer.start(dir)) {
+            var metrics = metrics();
+            metrics.bind(NodeConfig.parse(Map.of()), server.member(), server.processor());
+            var text = text(metrics);
+            for (var name : List.of(
+                    "etcd_server_proposals_committed_total",
+                    "etcd_server_proposals_applied_total",
+                    "etcd_server_proposals_pending",
+                    "etcd_mvcc_db_total_size_in_bytes",
+                    "etcd_mvcc_db_total_size_in_use_in_bytes")) {
+                assertTrue(text.contains("\n" + name + " "), name);
+            }
+            assertTrue(text.contains("\netcd_server_has_leader 1\n"));
+            assertTrue(text.contains("\netcd_server_quota_backend_bytes 2.147483648E9\n"));
+            assertTrue(text.contains("# TYPE etcd_server_proposals_committed_total gauge\n"));
+        }
     }
 
     @Test // OP-80
@@ -127,7 +136,7 @@ assertTrue(text.contains("\netcd_server_has_leader 1\n"));
     void heartbeats_areTimedByPeer() throws Exception {
         var metrics = metrics();
         metrics.member().roundTrip(0xb, 300_000);
-        metrics.member().heartbeatLate();
+        metrics.member().count(MemberCounter.LATE_HEARTBEATS, 1);
         var text = text(metrics);
         var bucket = "etcd_network_peer_round_trip_time_seconds_bucket{To=\"b\",le=";
         assertTrue(text.contains(bucket + "\"2.0E-4\"} 0\n"), text);
@@ -224,7 +233,7 @@ assertTrue(text.contains("\netcd_server_has_leader 1\n"));
     @Test // §8.1
     void failedPromotions_areCountedByReason() throws Exception {
         var metrics = metrics();
-        metrics.member().learnerPromoted();
+        metrics.member().count(MemberCounter.LEARNERS_PROMOTED, 1);
         metrics.member().learnerNotPromoted("not yet");
         var text = text(metrics);
         assertTrue(text.contains("\netcd_server_learner_promote_successes 1\n"), text);
