@@ -48,6 +48,8 @@ public final class LevelDbBackend implements Backend {
     private static final long BLOCK_CACHE_BYTES = 32 << 20;
     /** LevelDB verifies the checksum of a whole block for each random read, without the CPU's instruction for it. */
     private static final int LEVELDB_BLOCK_BYTES = 1 << 10;
+    /** A seek decodes up to this many records after its binary search in a block. */
+    private static final int LEVELDB_RESTART_RECORDS = 4;
 
     /**
      * Unsynced records are flushed to a table at this size. Syncing a larger table would stall the disk for other
@@ -147,7 +149,8 @@ public final class LevelDbBackend implements Backend {
                 .writeBufferSize(WRITE_BUFFER_BYTES)
                 .cacheSize(BLOCK_CACHE_BYTES)
                 .compressionType(CompressionType.NONE);
-        if (engine == StorageEngine.LEVELDB) options.blockSize(LEVELDB_BLOCK_BYTES);
+        if (engine == StorageEngine.LEVELDB)
+            options.blockSize(LEVELDB_BLOCK_BYTES).blockRestartInterval(LEVELDB_RESTART_RECORDS);
         try {
             requireSpace(disk, directory, SPACE_FOR_COMPACTION_BYTES);
             LevelDbLogs.prepareReplay(directory, engine);
@@ -499,6 +502,10 @@ public final class LevelDbBackend implements Backend {
         private final byte[] end;
         private byte @Nullable [] key;
         private byte @Nullable [] value;
+        // Scattered reads seek again after each record, so the iterator does not step past the first one until it must.
+        private boolean afterSeek;
+        private boolean peeked;
+
         private boolean closed;
 
         PrefixCursor(DBIterator iterator, Bucket bucket, byte[] end) {
@@ -513,8 +520,12 @@ public final class LevelDbBackend implements Backend {
             key = null;
             value = null;
             try {
+                if (peeked) iterator.next();
+                peeked = false;
                 if (!iterator.hasNext()) return false;
-                var record = iterator.next();
+                var record = afterSeek ? iterator.peekNext() : iterator.next();
+                peeked = afterSeek;
+                afterSeek = false;
                 if (Arrays.compareUnsigned(record.getKey(), end) >= 0) return false;
                 key = Arrays.copyOfRange(record.getKey(), 1, record.getKey().length);
                 value = record.getValue();
@@ -530,6 +541,8 @@ public final class LevelDbBackend implements Backend {
             checkOpen();
             if (key != null && Arrays.compareUnsigned(target, key) <= 0) return;
             try {
+                afterSeek = true;
+                peeked = false;
                 iterator.seek(withPrefix(bucket, target));
             } catch (RuntimeException e) {
                 throw wrapFailure(e);
