@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -133,6 +134,8 @@ public final class SystemDisk implements Disk {
         private static final int ZERO_BYTES_PER_SYNC = 512 << 10;
         /** A disk delivers this much in the time of a few small reads. */
         private static final int READ_AROUND_BYTES = 512 << 10;
+        /** A sync of the WAL waits behind the large reads that the disk has accepted. */
+        private static final Semaphore READS_AROUND = new Semaphore(2);
 
         private static final long MIN_FREE_MEMORY_BYTES = 256 << 20;
 
@@ -151,8 +154,13 @@ public final class SystemDisk implements Disk {
 
         @Override
         public void readAround(long position) throws IOException {
-            if (HAS_FREE_MEMORY.get())
+            if (!HAS_FREE_MEMORY.get()) return;
+            READS_AROUND.acquireUninterruptibly();
+            try {
                 channel.read(Discarded.BYTES.duplicate(), position - position % READ_AROUND_BYTES);
+            } finally {
+                READS_AROUND.release();
+            }
         }
 
         @Override
