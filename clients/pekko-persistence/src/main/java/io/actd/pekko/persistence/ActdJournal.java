@@ -143,7 +143,7 @@ public final class ActdJournal extends AsyncWriteJournal {
 
     @Override
     public Future<@Nullable Void> doAsyncDeleteMessagesTo(String id, long to) {
-        return FutureConverters.asScala(deleter.deleteTo(id, to));
+        return FutureConverters.asScala(deleter.deleteTo(id, to, shared::checkNotRestored));
     }
 
     @Override

@@ -23,13 +23,18 @@ import org.jspecify.annotations.Nullable;
 record EventDeleter(AsyncStore store, JournalKeys keys) {
     private static final int LISTS_PER_PAGE = 1000;
 
-    /** Deletes the events up to a sequence number, inclusive. The highest sequence number remains. */
-    CompletionStage<@Nullable Void> deleteTo(String id, long to) {
+    /**
+     * Deletes the events up to a sequence number, inclusive. The highest sequence number remains.
+     *
+     * @param checkNotRestored runs after a read, because a restore may have removed the snapshot that replaces the events
+     */
+    CompletionStage<@Nullable Void> deleteTo(String id, long to, Runnable checkNotRestored) {
         var deleted = keys.deleted(id);
         return store.when()
                 .then(Op.get(keys.highest(id)), Op.get(deleted))
                 .commit()
                 .thenCompose(known -> {
+                    checkNotRestored.run();
                     var highest = known.getResult(0).first();
                     if (highest.isEmpty()) return completedStage(null);
                     var sameEntity = keys.sameEntity(id, highest.get());
@@ -43,8 +48,9 @@ record EventDeleter(AsyncStore store, JournalKeys keys) {
                                     Op.delete(keys.events(id).between(0, end)))
                             .idempotent()
                             .commit()
-                            .thenCompose(done ->
-                                    done.succeeded() ? deleteTagEntries(id, 0, end, sameEntity) : deleteTo(id, to));
+                            .thenCompose(done -> done.succeeded()
+                                    ? deleteTagEntries(id, 0, end, sameEntity)
+                                    : deleteTo(id, to, checkNotRestored));
                 });
     }
 

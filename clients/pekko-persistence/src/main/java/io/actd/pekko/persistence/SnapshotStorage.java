@@ -1,6 +1,7 @@
 package io.actd.pekko.persistence;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
+import static java.util.concurrent.CompletableFuture.failedStage;
 
 import io.actd.client.AsyncStore;
 import io.actd.client.Bytes;
@@ -89,7 +90,20 @@ record SnapshotStorage(ActdStore shared, JournalKeys keys) {
                             Op.delete(Keys.range(allChunks.from(), chunks.all().from())),
                             Op.delete(Keys.range(chunks.all().end(), allChunks.end())));
             return writeChunks(id, chunks, value.toByteArray(), 0)
-                    .thenCompose(done -> commit(id, publish, Op.put(key, reference.bytes())));
+                    .thenCompose(done -> commit(id, publish, Op.put(key, reference.bytes())))
+                    .exceptionallyCompose(failure -> failUnlessSavedAfter(highest.revision(), key, failure));
+        });
+    }
+
+    /**
+     * A concurrent save at the same sequence number deletes the chunks of this one, which then counts as replaced. If it
+     * failed instead, Pekko would delete the snapshot of the successful save.
+     */
+    private CompletionStage<@Nullable Void> failUnlessSavedAfter(long revision, Bytes key, Throwable failure) {
+        return store().get(Op.get(Keys.key(key)).keysOnly()).thenCompose(found -> {
+            shared.checkNotRestored();
+            if (found.first().map(KeyValue::modRevision).orElse(0L) > revision) return completedStage(null);
+            return failedStage(failure);
         });
     }
 
@@ -139,12 +153,14 @@ record SnapshotStorage(ActdStore shared, JournalKeys keys) {
 
     /** Deletes the snapshots between two sequence numbers, inclusive, and the chunks of interrupted saves. */
     CompletionStage<@Nullable Void> delete(String id, long first, long last) {
-        shared.checkNotRestored();
-        return store().when()
+        var delete = store().when()
                 .then(
                         Op.delete(keys.snapshots(id).between(first, last)),
-                        Op.delete(keys.snapshotChunks(id, first, last)))
-                .commit()
+                        Op.delete(keys.snapshotChunks(id, first, last)));
+        // The read reveals a restore, which may have removed the newer snapshots.
+        return store().get(Op.get(keys.highest(id)))
+                .thenRun(shared::checkNotRestored)
+                .thenCompose(checked -> delete.commit())
                 .thenApply(done -> null);
     }
 }

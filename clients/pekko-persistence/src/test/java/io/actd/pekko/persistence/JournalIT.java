@@ -1,6 +1,7 @@
 package io.actd.pekko.persistence;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
@@ -9,13 +10,16 @@ import io.actd.client.Op;
 import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.Recovery;
+import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotProtocol;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
@@ -208,6 +212,18 @@ class JournalIT {
                 .toCompletableFuture()
                 .join();
         assertEquals(0, store.get(chunks).count());
+    }
+
+    @Test
+    void overlappingSavesOfALargeSnapshot_bothSucceedAndOneRemains() throws Exception {
+        var snapshots = Persistence.get(system).snapshotStoreFor("actd.snapshot", ConfigFactory.empty());
+        var state = "x".repeat(1_600_000);
+        var save = new SnapshotProtocol.SaveSnapshot(new SnapshotMetadata("overlap", 1, 0), state);
+        var replies = IntStream.range(0, 2)
+                .mapToObj(i -> Patterns.ask(snapshots, save, Duration.ofSeconds(30)))
+                .toList();
+        for (var reply : replies) assertInstanceOf(SaveSnapshotSuccess.class, EntityMigration.join(reply));
+        assertTrue(replayed("overlap", Recovery.create()).equals(List.of("snapshot " + state)));
     }
 
     @Test

@@ -9,6 +9,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.AbstractPersistentActor;
+import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
 import org.apache.pekko.persistence.Recovery;
@@ -127,6 +128,9 @@ final class Ledger extends AbstractPersistentActor {
                 .match(SaveSnapshotSuccess.class, done -> replyTo.tell("done", getSelf()))
                 .match(
                         SaveSnapshotFailure.class,
+                        failed -> replyTo.tell(failed.cause().getMessage(), getSelf()))
+                .match(
+                        DeleteMessagesFailure.class,
                         failed -> replyTo.tell(failed.cause().getMessage(), getSelf()))
                 .matchEquals(Ask.EVENTS, ask -> getSender().tell(List.copyOf(events), getSelf()))
                 .matchEquals(Ask.SEQUENCE, ask -> getSender().tell(lastSequenceNr(), getSelf()))

@@ -54,8 +54,10 @@ class RestoreIT {
         restore("plain", 0);
         ActorSystem idle;
         try (var member = member("plain")) {
-            String failure = Ledger.ask(stale, new Ledger.Save("lost"));
-            assertTrue(failure.contains("restored from a backup"), failure);
+            for (var command : List.<Object>of(new Ledger.Save("lost"), new Ledger.Delete(2))) {
+                String failure = Ledger.ask(stale, command);
+                assertTrue(failure.contains("restored from a backup"), failure);
+            }
             assertNoticed(first);
             idle = application();
             assertEquals(List.of("kept"), Ledger.ask(Ledger.of(idle, "p"), Ledger.Ask.EVENTS));
