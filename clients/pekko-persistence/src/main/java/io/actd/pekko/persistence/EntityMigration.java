@@ -32,6 +32,7 @@ record EntityMigration(ActorSystem system, MigrationEndpoint source, MigrationEn
         long existing = compareEvents(copied);
         long written = append(copied, highest, tags);
         if (existing + written == 0 && highest > 0) {
+            check(!source.hasEvents(id), "the source's read journal returns no events, but its journal has some");
             var placeholder = new EventEnvelope(Offset.noOffset(), id, highest, PLACEHOLDER, 0, Option.empty());
             if (copied < highest) target.append(id, copied, List.of(placeholder), sequence -> Set.of());
             target.deleteEvents(id, highest);

@@ -33,13 +33,16 @@ abstract class MigrationActor extends AbstractPersistentActor {
 
     record Recover() implements Task {}
 
+    /** The only task whose recovery replays an event. */
+    record ReplayFirst() implements Task {}
+
     record Persist(long after, List<Object> events) implements Task {}
 
     record DeleteEvents(long to) implements Task {}
 
     record Save(long sequence, Object snapshot) implements Task {}
 
-    record Recovered(long highest, @Nullable SelectedSnapshot snapshot) {}
+    record Recovered(long highest, @Nullable SelectedSnapshot snapshot, boolean replayed) {}
 
     /** The entity and its plugins. */
     record Identity(String id, String journal, String snapshotStore, SnapshotSelectionCriteria snapshot) {}
@@ -79,6 +82,7 @@ abstract class MigrationActor extends AbstractPersistentActor {
     private final Task task;
     private final CompletableFuture<Recovered> result;
     private @Nullable SelectedSnapshot snapshot;
+    private boolean replayed;
 
     static Props props(Identity identity, Task task, CompletableFuture<Recovered> result) {
         final class WithIdentity extends MigrationActor {
@@ -124,7 +128,7 @@ abstract class MigrationActor extends AbstractPersistentActor {
 
     @Override
     public Recovery recovery() {
-        return Recovery.create(identity().snapshot, Long.MAX_VALUE, 0);
+        return Recovery.create(identity().snapshot, Long.MAX_VALUE, task instanceof ReplayFirst ? 1 : 0);
     }
 
     @Override
@@ -134,6 +138,7 @@ abstract class MigrationActor extends AbstractPersistentActor {
                         SnapshotOffer.class,
                         offer -> snapshot = SelectedSnapshot.create(offer.metadata(), offer.snapshot()))
                 .match(RecoveryCompleted.class, completed -> getSelf().tell(task, getSelf()))
+                .matchAny(event -> replayed = true)
                 .build();
     }
 
@@ -141,6 +146,7 @@ abstract class MigrationActor extends AbstractPersistentActor {
     public Receive createReceive() {
         return receiveBuilder()
                 .match(Recover.class, recover -> succeed())
+                .match(ReplayFirst.class, replay -> succeed())
                 .match(Persist.class, this::onPersist)
                 .match(DeleteEvents.class, delete -> deleteMessages(delete.to))
                 .match(Save.class, save -> saveSnapshot(save.snapshot))
@@ -161,7 +167,7 @@ abstract class MigrationActor extends AbstractPersistentActor {
     }
 
     private void succeed() {
-        result.complete(new Recovered(lastSequenceNr(), snapshot));
+        result.complete(new Recovered(lastSequenceNr(), snapshot, replayed));
     }
 
     @Override

@@ -70,6 +70,11 @@ final class MigrationEndpoint {
         return run(startingAfter(id, 0), new MigrationActor.Recover()).highest();
     }
 
+    /** Asks the journal, and not the read journal. */
+    boolean hasEvents(String id) {
+        return run(startingAfter(id, 0), new MigrationActor.ReplayFirst()).replayed();
+    }
+
     /** The newest snapshot up to a sequence number, inclusive. */
     @Nullable
     SelectedSnapshot snapshot(String id, long to) {

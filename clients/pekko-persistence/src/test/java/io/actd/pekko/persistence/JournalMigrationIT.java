@@ -88,6 +88,7 @@ class JournalMigrationIT {
                 slick.profile = "slick.jdbc.PostgresProfile$"
                 slick.db { url = "%s", driver = org.postgresql.Driver, numThreads = 2, maxConnections = 2, minConnections = 1 }
                 jdbc-journal = ${adapters} { slick = ${slick} }
+                other-query { class = io.actd.pekko.persistence.ActdReadJournalProvider, write-plugin = actd.journal }
                 jdbc-snapshot-store.slick = ${slick}
                 jdbc-read-journal { slick = ${slick}, refresh-interval = 20ms, journal-sequence-retrieval.query-delay = 20ms }
                 """.formatted(postgres.url()));
@@ -176,6 +177,16 @@ class JournalMigrationIT {
         new JournalMigration(jdbc, Plugins.JDBC, Plugins.ACTD).run(Set.of(), Set.of(), reported::add);
         assertEquals(List.of(new Progress(1, 1, 700 - copied, 0)), reported);
         assertEquals(events, recovered(actd, "long"));
+    }
+
+    @Test
+    void readJournalOfAnotherDatabase_failsInsteadOfCopyingNothing() throws Exception {
+        Ledger.write(Ledger.of(jdbc, "p"), "a");
+        var mismatched = new Plugins("jdbc-journal", "other-query", "jdbc-snapshot-store");
+        var failure = assertThrows(IllegalStateException.class, () -> migrate(mismatched, Plugins.ACTD, "p"));
+        assertTrue(failure.getMessage().contains("returns no events"), failure.getMessage());
+        migrate(Plugins.JDBC, Plugins.ACTD);
+        assertEquals(List.of("a"), recovered(actd, "p"));
     }
 
     @Test
