@@ -21,6 +21,7 @@ import org.apache.pekko.projection.ProjectionId;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.util.control.NonFatal;
 
 /**
  * Calls the handler of a projection and commits its offsets, from one start of a worker to its stop or failure.
@@ -147,7 +148,10 @@ final class EnvelopeProcessor<E> {
                 handled++;
                 if (transaction.isFull() || System.nanoTime() - startNanos > maxStepDuration.toNanos()) break;
             }
-            if (handled > 0 && !commit(transaction, envelopes.subList(0, handled), offsets)) return onConflict(handled);
+            // The transaction also has the reads for a failed envelope.
+            boolean divisible = handled > 1 || failure != null;
+            if (handled > 0 && !commit(transaction, envelopes.get(handled - 1), divisible, offsets))
+                return onConflict(handled);
             // The stop may have caused the failure, so the next start gets the envelope again.
             if (failure == null || stopped.isDone()) return new Step(handled, Duration.ZERO);
             transaction.checkReads();
@@ -169,7 +173,8 @@ final class EnvelopeProcessor<E> {
         try {
             var result = Objects.requireNonNull(handler).process(transaction, envelope);
             CompletableFuture.anyOf(result.toCompletableFuture(), stopped).join();
-        } catch (Exception e) {
+        } catch (Throwable e) { // Scala's assert and ??? throw errors
+            if (e instanceof Error error && !NonFatal.apply(error)) throw error;
             return unwrap(e);
         }
         transaction.accept();
@@ -192,22 +197,21 @@ final class EnvelopeProcessor<E> {
         }
         if (!recovery.skips())
             throw new IllegalStateException("failed to process " + describe(envelope, offsets), failure);
-        if (!commit(new ProjectionTransaction(store, cache), List.of(envelope), offsets)) return onConflict(1);
+        if (!commit(new ProjectionTransaction(store, cache), envelope, false, offsets)) return onConflict(1);
         LOG.warn("skipped {}", describe(envelope, offsets), failure);
         status.onSkipped();
         return new Step(1, Duration.ZERO);
     }
 
     /** Returns false if nothing was written, and the envelopes must be handled again. */
-    private boolean commit(ProjectionTransaction transaction, List<E> envelopes, OffsetStore offsets) {
-        var last = envelopes.get(envelopes.size() - 1);
+    private boolean commit(ProjectionTransaction transaction, E last, boolean divisible, OffsetStore offsets) {
         try {
             if (!transaction.complete(
                     offsets.commit(transaction.build(), projection.source().extractOffset(last)))) return false;
         } catch (StoreUnavailableException | OutcomeUnknownException e) {
             throw e; // a smaller transaction would not help
         } catch (StoreException e) {
-            if (envelopes.size() == 1 || transaction.isEmpty())
+            if (!divisible || transaction.isEmpty())
                 throw new IllegalStateException("failed to commit " + describe(last, offsets), e);
             return false;
         }

@@ -58,6 +58,7 @@ class ProjectionIT {
     static final String SETTINGS = """
             pekko.projection.restart-backoff { min-backoff = 20ms, max-backoff = 50ms }
             actd.projection.status-interval = 20ms
+            pekko.projection.at-least-once.save-offset-after-duration = 1m
             """;
 
     private static final ProjectionId ID = ProjectionId.of("sales", "all");
@@ -313,6 +314,33 @@ class ProjectionIT {
         assertEquals(List.of(2L, 0L, 1L), List.of(sold("apple"), sold("rotten"), sold("plum")));
         assertEquals(3, Collections.frequency(calls, "error rotten"));
         assertEquals(1, metric("SkippedEnvelopes"));
+    }
+
+    @Test
+    void handlerThrowsAnAssertionError_followsTheStrategy() throws Exception {
+        assertRottenIsSkipped((transaction, sale) -> {
+            if (sale.event().equals("rotten")) throw new AssertionError("rotten");
+            count(transaction, sale);
+        });
+    }
+
+    @Test
+    void handlerThrowsAfterManyReads_previousEnvelopeIsCommitted() throws Exception {
+        assertRottenIsSkipped((transaction, sale) -> {
+            if (!sale.event().equals("plum")) for (int i = 0; i < 65; i++) transaction.get(sale.event() + i);
+            countUnlessRotten(transaction, sale);
+        });
+    }
+
+    private void assertRottenIsSkipped(Handler<EventEnvelope<String>> handler) throws Exception {
+        var calls = new CopyOnWriteArrayList<String>();
+        // The first envelope is handled alone, and the others wait for the next step.
+        sell("plum", "apple", "rotten", "plum");
+        var options = recovering(RecoveryStrategy.skip()).withStatusObserver(new Observer(calls));
+        spawn(ActdProjection.exactlyOnce(ID, source(), handler, options));
+        await("the end or a restart", () -> sold("plum") == 2 || calls.contains("stopped"));
+
+        assertEquals(List.of(1L, 0L, 2L), List.of(sold("apple"), sold("rotten"), sold("plum")));
     }
 
     @Test
