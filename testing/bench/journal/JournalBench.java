@@ -29,7 +29,7 @@ public final class JournalBench {
     private static final int EVENT_BYTES = 200;
     private static final int TAGS = 10;
     private static final int RECOVERED_EVENTS = 10_000;
-    private static final int WARM_UP_ROUNDS = 3;
+    static final int WARM_UP_ROUNDS = 3;
 
     private record Workload(String name, int entities, boolean tagged) {}
 
@@ -101,6 +101,15 @@ public final class JournalBench {
             return Adapter.spawnAnonymous(system, Behaviors.<Persist>setup(context -> new Entity(context, id, tags)));
         }
 
+        void writeBacklog() {
+            int entities = 1000;
+            int events = ProjectionBench.EVENTS / entities;
+            IntStream.range(0, entities)
+                    .mapToObj(i -> persist(spawn("Backlog|" + i, Set.of(ProjectionBench.TAG)), events, 50))
+                    .toList()
+                    .forEach(written -> check(join(written) == events, "the backlog is incomplete"));
+        }
+
         long recover(String id) {
             return join(persist(spawn(id, Set.of()), 0, 0));
         }
@@ -148,10 +157,19 @@ public final class JournalBench {
                     slick.profile = "slick.jdbc.PostgresProfile$"
                     slick.db { url = "%s", driver = org.postgresql.Driver, numThreads = 20, maxConnections = 20 }
                     jdbc-journal.slick = ${slick}
+                    jdbc-read-journal.slick = ${slick}
+                    pekko.projection.jdbc.dialect = postgres-dialect
+                    pekko.projection.jdbc.blocking-jdbc-dispatcher.thread-pool-executor.fixed-pool-size = 10
                     """.formatted(args[1]));
             join(SchemaUtils.createIfNotExists(jdbc.system).toCompletableFuture());
-            compare(List.of(actd, jdbc), Integer.parseInt(args[2]), Integer.parseInt(args[3]));
-        } catch (RuntimeException e) {
+            int rounds = Integer.parseInt(args[2]);
+            int seconds = Integer.parseInt(args[3]);
+            actd.writeBacklog();
+            jdbc.writeBacklog();
+            compare(List.of(actd, jdbc), rounds, seconds);
+            // JDBC's read journal keeps polling once it has started, which would slow down the writes.
+            ProjectionBench.compare(Adapter.toTyped(actd.system), Adapter.toTyped(jdbc.system), args[1], rounds, seconds);
+        } catch (Exception e) {
             e.printStackTrace();
             System.exit(1);
         }
@@ -196,15 +214,15 @@ public final class JournalBench {
     }
 
     /** An entity that fails does not reply. Its error is in the log. */
-    private static <T> T join(CompletableFuture<T> future) {
+    static <T> T join(CompletableFuture<T> future) {
         return future.orTimeout(1, TimeUnit.MINUTES).join();
     }
 
-    private static double median(List<Double> values) {
+    static double median(List<Double> values) {
         return values.stream().sorted().toList().get(values.size() / 2);
     }
 
-    private static void check(boolean condition, String failure) {
+    static void check(boolean condition, String failure) {
         if (!condition) throw new IllegalStateException(failure);
     }
 }
