@@ -154,6 +154,23 @@ class BackupHistoryTest {
     }
 
     @Test
+    void undoOfAJournal_isRefusedUnlessAllowed() throws Exception {
+        String undo;
+        try (var backup = record(Duration.ZERO)) {
+            run("put pekko/a 1");
+            run("put pekko/journal/cart\0event/0000000000000001 added");
+            undo = "undo pekko/ -y --to " + revision() + saved();
+            run("del pekko/ --prefix");
+            backup.awaitSaved();
+        }
+        compact();
+
+        for (var line : List.of(undo, undo + " --deletes-only")) assertFails(line, "--allow-protected");
+        assertEquals("", run("get pekko/ --prefix"));
+        assertTrue(run(undo + " --allow-protected").endsWith("2 created, 0 updated, 0 deleted\n"));
+    }
+
+    @Test
     void undo_restoresThePrefixesAndSkipsKeysWithoutTheirLease() throws Exception {
         var kept = run("lease grant 600").split(" ")[1];
         var ended = run("lease grant 600").split(" ")[1];
