@@ -108,8 +108,7 @@ record KeyFeed(Store store) {
      * at the latest revision, so a compaction cannot fail the scan.
      */
     private Source<Result.GetResult, NotUsed> scan(Op.Get range, Predicate<KeyValue> wanted) {
-        return Source.lazyCompletionStage(() -> store.async()
-                        .get(range.limit(PAGE_SIZE))
+        return Source.lazyCompletionStage(() -> page(range, PAGE_SIZE)
                         .thenCompose(first -> scan(range, first, wanted, first.revision(), new ArrayList<>())))
                 .mapMaterializedValue(ready -> NotUsed.getInstance());
     }
@@ -121,9 +120,15 @@ record KeyFeed(Store store) {
         }
         if (!page.hasMore()) return CompletableFuture.completedStage(new Result.GetResult(found, found.size(), upTo));
         var last = page.keyValues().get(page.keyValues().size() - 1);
-        var rest = Op.get(range.keys().after(last.key())).limit(PAGE_SIZE);
-        return store.async()
-                .get(range.content() == Op.Content.KEYS ? rest.keysOnly() : rest)
+        var rest = Op.get(range.keys().after(last.key()));
+        int maxKeys = Math.min(PAGE_SIZE, 2 * page.keyValues().size());
+        return page(range.content() == Op.Content.KEYS ? rest.keysOnly() : rest, maxKeys)
                 .thenCompose(next -> scan(range, next, wanted, upTo, found));
+    }
+
+    /** Reads the first keys of a range, within the bounds of {@link SizeLimits#readPage}. */
+    CompletionStage<Result.GetResult> page(Op.Get range, int maxKeys) {
+        return SizeLimits.readPage(maxKeys, count -> store.async().when().then(range.limit(count)))
+                .thenApply(found -> found.getResult(0));
     }
 }

@@ -268,6 +268,22 @@ class ReadJournalIT {
     }
 
     @Test
+    void largeIndexEntries_areReadInBoundedPages() {
+        var prefix = UUID.randomUUID() + "/";
+        int entryBytes = 500_000;
+        var revisions = IntStream.range(0, 10)
+                .mapToObj(i -> store.put(prefix + i, "x".repeat(entryBytes)))
+                .toList();
+        var feed = new KeyFeed(store);
+        var index = Keys.prefix(prefix);
+
+        var page = feed.page(Op.get(index), 1000).toCompletableFuture().join();
+
+        assertTrue(page.keyValues().size() * entryBytes <= SizeLimits.MAX_PAGE_BYTES);
+        assertEquals(revisions, all(feed.current(index, 0).map(stored -> stored.modRevision())));
+    }
+
+    @Test
     void deletedEvents_leaveQueriesAndTheTagIndex() throws Exception {
         var ledger = Ledger.of(system, "p");
         var manyTags = IntStream.range(0, 124).mapToObj(i -> "t" + i).toArray(String[]::new);
@@ -325,6 +341,40 @@ class ReadJournalIT {
         assertEquals(
                 List.of(new Sequence(revision * 1_000_000), new Sequence(revision * 1_000_000 + 1)),
                 all(queries.currentEventsByTag("t", Offset.noOffset()).map(EventEnvelope::offset)));
+    }
+
+    @Test
+    void journalOfVersion030_isRecoveredQueriedAndContinued() throws Exception {
+        var puts = new ArrayList<>(putsOfVersion030("cart|1", "a", "b", "1,2"));
+        puts.addAll(putsOfVersion030("cart|2", "c", "d", "2:1,2"));
+        long revision = store.when().then(puts.toArray(Op[]::new)).commit().revision();
+
+        var ledger = Ledger.of(system, "cart|1");
+        assertEquals(List.of("a", "b"), Ledger.ask(ledger, Ledger.Ask.EVENTS));
+        write(ledger, tagged("e", "t"));
+
+        var bySlices = queries.<String>eventsBySlices("cart", 0, 1023, Offset.noOffset())
+                .map(envelope -> envelope.event())
+                .takeWhile(event -> !event.equals("e"), true);
+        assertEquals(List.of("a", "b", "c", "d", "e"), all(bySlices));
+        var offsetOfC = Offset.sequence(revision * 1_000_000 + 2);
+        assertEquals(List.of("d", "e"), events(queries.currentEventsByTag("t", offsetOfC)));
+    }
+
+    /** The keys of an entity whose only atomic write has two events with the tag "t". */
+    private List<Op> putsOfVersion030(String id, String first, String second, String tagEntry) {
+        var prefix = ActdStore.get(system).prefix();
+        var entity = prefix + "journal/" + id + "\0";
+        var last = "0000000000000002";
+        var events = List.of(event(id, 1, first), event(id, 2, second));
+        var write = new AtomicWrite(CollectionConverters.asScala(events).toList());
+        var value = SerializationExtension.get(system).serialize(write).get();
+        return List.of(
+                Op.put(Bytes.of(entity + "event/" + last), Bytes.of(value)),
+                Op.put(entity + "highest", last),
+                Op.put(prefix + "journal-tag/t\0" + id + "\0" + last, tagEntry),
+                Op.put(entity + "tags/" + last, "t"),
+                Op.put(prefix + "journal-id/" + id, ""));
     }
 
     @Test
