@@ -87,8 +87,6 @@ final class EnvelopeProcessor<E> {
 
     private synchronized CompletionStage<Done> startHandler() {
         if (stopped.isDone()) return stopped;
-        status.onRecovered();
-        status.onDrained();
         options.observe(observer -> observer.started(id));
         handler = projection.handlers().get();
         return handler.start();

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * What a worker of a projection has last reported.
  *
  * @param state whether it processes envelopes
- * @param lag the age of the envelope that it is at, in whole seconds; zero if it is idle
+ * @param lag the age of the envelope that it is at, in whole seconds; zero if it is idle. It also grows while the worker fails.
  * @param error the failure that it retries or restarts for; empty if there is none
  */
 public record ProjectionStatus(State state, Duration lag, String error) {

@@ -145,6 +145,8 @@ final class ProjectionWorker<E> {
     private Source<Done, ?> commits(Result.GetResult stored, EnvelopeProcessor<E> processor) {
         var source = projection.source();
         var offsets = new OffsetStore(system, keys.offsetPrefix(), worker, SliceRange.of(source), stored);
+        status.onDrained();
+        status.onRecovered();
         var lastRevision = new AtomicLong();
         // A failure would discard the waiting envelopes, so it takes effect after they are committed.
         var sourceEnd = new AtomicReference<>(Source.<Done>empty());

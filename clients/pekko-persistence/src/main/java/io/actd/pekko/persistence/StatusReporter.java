@@ -36,11 +36,14 @@ final class StatusReporter implements ProjectionMXBean {
     private String error = "";
     private long skipped;
 
-    /** When the current or last envelope was created, in epoch milliseconds; 0 if that is unknown. */
+    /** When the current or last envelope was created, or the idle worker failed, in epoch milliseconds; 0 if that is unknown. */
     private long createdMillis;
 
     /** When the worker ran out of envelopes, in epoch milliseconds; 0 while it has some. */
     private long drainedMillis;
+
+    /** When the first probe since the store's last response was sent, in epoch milliseconds; 0 if there is none. */
+    private long unansweredMillis;
 
     /** @param status empty if the write has failed */
     private record Published(Session session, String status) {}
@@ -79,6 +82,8 @@ final class StatusReporter implements ProjectionMXBean {
     }
 
     synchronized void onFailure(Throwable failure) {
+        long now = System.currentTimeMillis();
+        if (envelopeLagMillis(now) == 0) createdMillis = now - outageMillis(now);
         var text = failure + (failure.getCause() == null ? "" : ": " + failure.getCause());
         error = text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS));
     }
@@ -94,8 +99,17 @@ final class StatusReporter implements ProjectionMXBean {
     @Override
     public synchronized long getLagMillis() {
         long now = System.currentTimeMillis();
-        if (createdMillis <= 0 || (drainedMillis != 0 && now - drainedMillis > IDLE_MILLIS)) return 0;
-        return Math.max(0, (drainedMillis == 0 ? now : drainedMillis) - createdMillis);
+        return Math.max(envelopeLagMillis(now), outageMillis(now));
+    }
+
+    private long envelopeLagMillis(long now) {
+        boolean drained = drainedMillis != 0 && error.isEmpty();
+        if (createdMillis <= 0 || (drained && now - drainedMillis > IDLE_MILLIS)) return 0;
+        return Math.max(0, (drained ? drainedMillis : now) - createdMillis);
+    }
+
+    private long outageMillis(long now) {
+        return unansweredMillis != 0 && now - unansweredMillis > IDLE_MILLIS ? now - unansweredMillis : 0;
     }
 
     @Override
@@ -109,9 +123,21 @@ final class StatusReporter implements ProjectionMXBean {
         return skipped;
     }
 
+    /** A watch waits silently for an unreachable store, so only a read tells an outage from an idle source. */
+    private void probe() {
+        if (unansweredMillis == 0) unansweredMillis = System.currentTimeMillis();
+        shared.store().async().get(Op.get(key).countOnly()).thenRun(this::onAnswered);
+    }
+
+    private synchronized void onAnswered() {
+        unansweredMillis = 0;
+    }
+
     /** Starts to write the status if it has changed or its session is lost. After a failure, the next call tries again. */
     synchronized void publish() {
-        if (closed || !published.isDone()) return;
+        if (closed) return;
+        probe();
+        if (!published.isDone()) return;
         var status = new ProjectionStatus(getState(), Duration.ofMillis(getLagMillis()), error).format();
         var last = published.join().filter(previous -> previous.session.isAlive());
         if (last.isPresent() && last.get().status.equals(status)) return;

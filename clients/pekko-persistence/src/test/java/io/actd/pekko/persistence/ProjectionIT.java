@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.typesafe.config.ConfigFactory;
 import io.actd.client.Bytes;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
@@ -11,6 +12,7 @@ import io.actd.client.Op;
 import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
+import io.actd.pekko.ActdStore;
 import io.actd.pekko.persistence.ActdProjection.Handler;
 import io.actd.testkit.Polling;
 import java.lang.management.ManagementFactory;
@@ -229,6 +231,31 @@ class ProjectionIT {
 
         store.put(OFFSET_KEY, Long.toString(TagOffset.of(revision, 0)));
         awaitSold("plum");
+    }
+
+    @Test
+    void firstEventIsUnreadable_lagGrowsAcrossRestartsUntilItIsSkipped() throws Exception {
+        sell("rotten");
+        store.put(Op.put(new JournalKeys("pekko/").events("till").at(1), Bytes.of("garbage")));
+        start(ProjectionIT::count);
+        awaitStatus(status -> !status.lag().isZero());
+
+        store.put(OFFSET_KEY, Long.toString(TagOffset.of(store.put("marker", ""), 0)));
+        awaitStatus(new ProjectionStatus(ProjectionStatus.State.RUNNING, Duration.ZERO, "")::equals);
+    }
+
+    @Test
+    void storeIsUnreachable_idleWorkerHasALag() {
+        var config = ConfigFactory.parseString("actd.endpoints = [\"http://127.0.0.1:1\"]");
+        var isolated = ActorSystem.create("isolated", config);
+        try {
+            var status = new StatusReporter(ActdStore.get(isolated), "status");
+            status.onDrained();
+            status.publish();
+            await("a lag", () -> status.getLagMillis() > 0);
+        } finally {
+            isolated.terminate();
+        }
     }
 
     @Test
