@@ -29,6 +29,7 @@ import org.apache.pekko.persistence.query.Offset;
  * 0–255 up to 90.
  */
 final class OffsetStore {
+    private final ActdStore shared;
     private final Store store;
     private final Persistence persistence;
     private final String key;
@@ -48,7 +49,8 @@ final class OffsetStore {
     /** @param stored all keys under the prefix */
     OffsetStore(
             ActorSystem<?> system, String prefix, String worker, Optional<SliceRange> range, Result.GetResult stored) {
-        this.store = ActdStore.get(system).store();
+        this.shared = ActdStore.get(system);
+        this.store = shared.store();
         this.persistence = Persistence.get(system);
         this.key = prefix + worker;
         this.revision = stored.revision();
@@ -122,6 +124,7 @@ final class OffsetStore {
      * @throws ConcurrentModificationException if this worker is fenced
      */
     Result.TxnResult commit(Transaction<Result.TxnResult> transaction, Offset offset) {
+        shared.checkNotRestored(); // the events in memory may no longer exist
         var fence = Stream.concat(
                         Stream.of(unchanged), overlapping.stream().map(keys -> keys.isOlderThan(revision + 1)))
                 .toArray(Condition[]::new);
