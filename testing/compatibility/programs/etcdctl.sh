@@ -1,8 +1,8 @@
 #!/bin/sh
 # Commands of etcdctl that take more than one request: lock, elect, make-mirror, defrag, check and others.
-# needs: etcdctl@3.7.4
+# needs: etcdctl@3.7.5
 set -eu
-PATH=$(dirname "$("$ACTD/testing/bench/get-etcd" 3.7.4)"):$PATH
+PATH=$(dirname "$("$ACTD/testing/bench/get-etcd" 3.7.5)"):$PATH
 if [ -n "${ETCDCTL_USER-}" ]; then
     export ETCDCTL_USER="$ETCDCTL_USER:$ETCDCTL_PASSWORD"
     unset ETCDCTL_PASSWORD

@@ -72,7 +72,7 @@ class MainTest {
     void versionFlag_printsEtcdLinesThenActdVersion() {
         assertEquals(0, run("--version"));
         var lines = out.toString(StandardCharsets.UTF_8).lines().toList();
-        assertEquals("etcd Version: 3.7.4", lines.get(0));
+        assertEquals("etcd Version: 3.7.5", lines.get(0));
         assertEquals(5, lines.size());
         assertEquals("Git SHA: actd-0.3.0", lines.get(1));
         assertTrue(lines.get(2).startsWith("Go Version: "));

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  */
 public record ServerVersion(int major, int minor, int level, String release) implements Comparable<ServerVersion> {
     /** The release of etcd whose API this build serves. */
-    public static final String ETCD = "3.7.4";
+    public static final String ETCD = "3.7.5";
 
     /** The release of actd. */
     public static final String ACTD = "0.3.0";

@@ -31,7 +31,7 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--etcd",
             description = "etcd's binary, which testing/bench/get-etcd builds (default: ${DEFAULT-VALUE})",
-            defaultValue = "target/etcd-3.7.4/etcd")
+            defaultValue = "target/etcd-3.7.5/etcd")
     private String etcd = "";
 
     @Option(names = "--members", description = "members of each cluster (default: ${DEFAULT-VALUE})")

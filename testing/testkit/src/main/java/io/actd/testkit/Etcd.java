@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Assumptions;
  */
 public final class Etcd {
     /** The default version of {@code testing/bench/get-etcd}. */
-    public static final String VERSION = "3.7.4";
+    public static final String VERSION = "3.7.5";
 
     private Etcd() {}
 
