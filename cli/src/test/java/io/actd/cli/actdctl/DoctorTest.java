@@ -340,7 +340,7 @@ class DoctorTest {
         var store = m(1).member().state().store();
         var heap = m(1).member().memory().of(MemoryBudgets.Budget.STATE);
         heap.measureWith(() -> store.space().recordCount() > store.keyCount() ? heap.limitBytes() / 100 * 85 : 0);
-        follow("heap-full", sees("[heap-full]"), "ACTD_JAVA_OPTS=-Xmx");
+        follow("heap-full", sees("[heap-full]", "ACTD_JAVA_OPTS=-Xmx"));
         seesNo("[heap-full]");
     }
 

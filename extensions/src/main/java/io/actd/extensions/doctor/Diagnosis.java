@@ -94,7 +94,10 @@ public record Diagnosis(
         return name(status.getHeader().getMemberId());
     }
 
-    /** Extends the advice of a finding about space with a compaction, which stops short of any mass delete. */
+    /**
+     * Extends the advice of a finding about space with a compaction, which stops short of any mass delete.
+     * The finding must have no command yet, because a pasted compaction would run even if that command failed.
+     */
     Finding.Builder withCompaction(Finding.Builder finding) {
         long current = status.getHeader().getRevision();
         long revision = massDeletes.isEmpty() ? current : massDeletes.get(0).afterRevision();

@@ -152,8 +152,9 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                         + ByteSizes.text(resources.getDbSizeInUse()) + " are in use.");
         if (resources.getDbSizeInUse() < resources.getDbSize() / 2) finding.setAdvice("Release the unused space.");
         else
-            cluster.withCompaction(finding.setAdvice("Raise --quota-backend-bytes, or delete keys and compact.")
-                    .addCommands("actdctl top --once"));
+            cluster.withCompaction(
+                    finding.setAdvice(
+                            "Raise --quota-backend-bytes, or delete keys and compact. actdctl top shows what takes the space."));
         finding.addCommands("actdctl defrag --cluster");
     }
 
@@ -162,8 +163,8 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
         cluster.withCompaction(found.add("heap-full", "The heap of " + name() + " is nearly full")
                 .setEvidence("Keys, revisions and leases take " + ByteSizes.text(resources.getStateBytes()) + " of the "
                         + ByteSizes.text(resources.getStateLimitBytes()) + " that they may use.")
-                .setAdvice("Restart it with a larger heap, or delete keys and compact.")
-                .addCommands("ACTD_JAVA_OPTS=-Xmx" + 2 * (resources.getMaxHeapBytes() >> 20) + "m actd FLAGS"));
+                .setAdvice("Restart it with a larger heap, such as ACTD_JAVA_OPTS=-Xmx"
+                        + 2 * (resources.getMaxHeapBytes() >> 20) + "m, or delete keys and compact."));
     }
 
     private void disk(Resources resources) {
