@@ -58,8 +58,18 @@ final class BackupCommands extends CommandGroup {
         @Option(
                 names = "--metrics-address",
                 paramLabel = "HOST:PORT",
-                description = "serves /metrics for Prometheus on this address")
+                description = "serves /metrics for Prometheus, and /readyz, on this address")
         String metricsAddress = "";
+
+        @Option(
+                names = "--keep-retrying",
+                description = "retries even if no member has responded yet, or the credentials are rejected")
+        boolean keepsRetrying;
+
+        @Option(
+                names = "--follow-restore",
+                description = "continues with a new series if a restore has changed the cluster ID")
+        boolean followsRestore;
 
         @Option(
                 names = "--upload-every",
@@ -110,6 +120,7 @@ final class BackupCommands extends CommandGroup {
                     flags().settings(),
                     destination(args.getFirst()),
                     GoText.duration("snapshot-every", snapshotEvery),
+                    new BackupRecorder.Options(keepsRetrying, followsRestore),
                     ClientCommand::printError);
             var metrics = metricsAddress.isEmpty() ? null : recorder.metrics().serve(metricsAddress);
             var running = Thread.currentThread();

@@ -1,6 +1,7 @@
 package io.actd.cli.actdctl;
 
 import io.actd.cli.backup.BackupDirectory;
+import io.actd.cli.backup.BackupSeries;
 import io.actd.cli.backup.RetentionPolicy;
 import io.actd.cli.backup.SavedSnapshot;
 import java.io.Closeable;
@@ -8,7 +9,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.function.LongSupplier;
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What becomes of the files that a {@link BackupRecorder} writes. Called on the recorder's thread. */
@@ -21,8 +23,13 @@ interface BackupDestination extends Closeable {
     /** The age at which a change file is finished. */
     Duration maxFileAge();
 
-    /** The recorder has locked the directory, and is about to read where it ends. */
-    default void prepare(LongSupplier clusterId) throws IOException {}
+    /** Whether the recorder, which has locked the directory, must call {@link #takeOver} before it reads where the directory ends. */
+    default boolean needsTakeOver() throws IOException {
+        return false;
+    }
+
+    /** See {@link io.actd.cli.backup.Spool#takeOver}. */
+    default void takeOver(long clusterId, Predicate<List<BackupSeries>> mayContinue) throws IOException {}
 
     /** The recorder has finished the files of an earlier run, and is about to write. */
     default void start() throws IOException {}

@@ -15,6 +15,12 @@ import java.util.concurrent.atomic.AtomicLong;
 final class BackupMetrics {
     private final AtomicLong snapshotFailures = new AtomicLong();
     private volatile long progressSeconds;
+    private volatile boolean ready;
+
+    /** A backup is ready while it follows a member, and the destination has a snapshot of the current series. */
+    void setReady(boolean ready) {
+        this.ready = ready;
+    }
 
     /** The destination has the changes that arrived until this time, or the server's confirmation that there are none. */
     synchronized void recordProgress(Instant time) {
@@ -32,7 +38,7 @@ final class BackupMetrics {
     }
 
     /**
-     * Serves {@code /metrics} until the returned server is stopped.
+     * Serves {@code /metrics} and {@code /readyz} until the returned server is stopped.
      *
      * @param address {@code HOST:PORT}
      * @throws CommandException if the address is malformed or cannot be bound
@@ -43,6 +49,11 @@ final class BackupMetrics {
             if (url.getHost() == null || url.getPort() < 0) throw new IllegalArgumentException("expected HOST:PORT");
             var server = HttpServer.create(new InetSocketAddress(url.getHost(), url.getPort()), 0);
             server.createContext("/metrics", this::respond);
+            server.createContext("/readyz", exchange -> {
+                try (exchange) {
+                    exchange.sendResponseHeaders(ready ? 200 : 503, -1);
+                }
+            });
             server.setExecutor(Executors.newVirtualThreadPerTaskExecutor()); // a slow client must not block a scrape
             server.start();
             return server;

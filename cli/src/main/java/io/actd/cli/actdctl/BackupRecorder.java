@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +29,20 @@ import org.jspecify.annotations.Nullable;
  * a snapshot. etcd does not serve its log, so its backup consists of snapshots only.
  */
 final class BackupRecorder {
+    /**
+     * @param keepsRetrying whether to retry also before the first contact, and if the credentials are rejected
+     * @param followsRestore whether to accept another cluster ID from a cluster that was restored after the backup's last file began
+     */
+    record Options(boolean keepsRetrying, boolean followsRestore) {}
+
     private static final long MAX_FILE_BYTES = 32 << 20;
     /** The pause after a page with entries. It lets entries accumulate, so that a busy member does not serve a call for each. */
     private static final long BUSY_POLL_MILLIS = 20;
 
     private static final long IDLE_POLL_MILLIS = 100;
     private static final long RETRY_DELAY_MILLIS = 500;
+    /** The retry delay after a rejected login, each of which costs the member a password hash. */
+    private static final long REJECTED_DELAY_MILLIS = 5000;
     /** A member that is cut off also returns empty pages, so the recorder checks this often that its member has a quorum. */
     private static final long CONFIRM_NANOS = 2_000_000_000;
 
@@ -41,9 +50,11 @@ final class BackupRecorder {
     private final Consumer<String> log;
     private final BackupDestination destination;
     private final BackupSnapshotter snapshots;
+    private final Options options;
     private RpcClient.Settings settings;
     private volatile boolean stopped;
     private boolean hasConnected;
+    private String lastError = "";
 
     private @Nullable BackupSeries series;
     /** Null if the series has no log. */
@@ -56,6 +67,16 @@ final class BackupRecorder {
 
     BackupRecorder(
             RpcClient.Settings settings, BackupDestination destination, Duration snapshotEvery, Consumer<String> log) {
+        this(settings, destination, snapshotEvery, new Options(false, false), log);
+    }
+
+    BackupRecorder(
+            RpcClient.Settings settings,
+            BackupDestination destination,
+            Duration snapshotEvery,
+            Options options,
+            Consumer<String> log) {
+        this.options = options;
         this.settings = settings;
         this.destination = destination;
         this.backup = destination.directory();
@@ -80,10 +101,9 @@ final class BackupRecorder {
     void run() throws IOException {
         try (var lock = backup.lock();
                 destination) {
-            destination.prepare(this::fetchClusterId);
+            if (!claimDestination()) return;
             resume();
             destination.start();
-            var lastError = "";
             while (!stopped) {
                 if (!destination.acceptsChanges()) {
                     finishFile();
@@ -91,20 +111,17 @@ final class BackupRecorder {
                     continue;
                 }
                 try (var client = new RpcClient(settings)) {
-                    follow(client);
+                    try {
+                        follow(client);
+                    } finally {
+                        metrics().setReady(false);
+                    }
                 } catch (HistoryGapException e) {
                     log.accept(e.getMessage() + "; starting a new series with a snapshot");
                     finishFile();
                     series = null;
                 } catch (RpcException | RpcClient.AuthenticationException e) {
-                    var error = String.valueOf(e.getMessage());
-                    if (!hasConnected || error.contains("permission denied")) throw e;
-                    if (e instanceof RpcClient.AuthenticationException login && !login.isUnanswered()) throw e;
-                    if (!error.equals(lastError)) log.accept(error + "; retrying");
-                    lastError = error;
-                    if (isFileDue()) finishFile(); // the last changes of a lost cluster must be uploaded too
-                    settings = settings.rotated();
-                    pause(RETRY_DELAY_MILLIS);
+                    prepareRetry(e);
                 }
             }
             finishFile();
@@ -113,10 +130,31 @@ final class BackupRecorder {
         }
     }
 
-    private long fetchClusterId() {
-        try (var client = new RpcClient(settings)) {
-            return currentHeader(client).getClusterId();
+    /** Returns false if the recorder was stopped first. */
+    private boolean claimDestination() throws IOException {
+        while (destination.needsTakeOver()) {
+            if (stopped) return false;
+            try (var client = new RpcClient(settings)) {
+                var header = currentHeader(client);
+                destination.takeOver(header.getClusterId(), saved -> mayContinue(saved, header));
+            } catch (RpcException | RpcClient.AuthenticationException e) {
+                prepareRetry(e);
+            }
         }
+        return true;
+    }
+
+    /** Waits and turns to the next endpoint, or throws the failure if it ends the backup. */
+    private void prepareRetry(RuntimeException failure) throws IOException {
+        var error = String.valueOf(failure.getMessage());
+        boolean rejected = error.contains("permission denied")
+                || (failure instanceof RpcClient.AuthenticationException login && !login.isUnanswered());
+        if (!options.keepsRetrying() && (rejected || !hasConnected)) throw failure;
+        if (!error.equals(lastError)) log.accept(error + "; retrying");
+        lastError = error;
+        if (isFileDue()) finishFile(); // the last changes of a lost cluster must be uploaded too
+        settings = settings.rotated();
+        pause(rejected ? REJECTED_DELAY_MILLIS : RETRY_DELAY_MILLIS);
     }
 
     private static void pause(long millis) {
@@ -184,7 +222,7 @@ final class BackupRecorder {
 
     private void follow(RpcClient client) throws IOException, HistoryGapException {
         var header = currentHeader(client);
-        requireCluster(header.getClusterId());
+        requireCluster(header);
         var logEnd = LogFetcher.atEnd(client);
         if (logEnd == null && !hasConnected)
             log.accept(
@@ -210,6 +248,9 @@ final class BackupRecorder {
             }
             long pauseMillis = entries == null ? IDLE_POLL_MILLIS : savePage(entries, client, confirms);
             snapshots.poll(this::append);
+            // A destination accepts the next snapshot once it has stored the last one.
+            if (snapshots.hasSnapshot() && destination.acceptsSnapshot())
+                metrics().setReady(true);
             pause(pauseMillis);
         }
     }
@@ -240,13 +281,26 @@ final class BackupRecorder {
         return page.getAppliedRevision() == 0 ? 0 : BUSY_POLL_MILLIS; // 0 means that more entries are waiting
     }
 
-    private void requireCluster(long id) throws IOException {
-        if (clusterId != 0 && clusterId != id) {
+    private void requireCluster(ResponseHeader header) throws IOException, HistoryGapException {
+        long id = header.getClusterId();
+        boolean changed = clusterId != 0 && clusterId != id;
+        if (changed && !mayContinue(backup.series(), header)) {
             throw CommandException.error(destination + " is the backup of cluster " + Long.toHexString(clusterId)
                     + ", and this is " + Long.toHexString(id) + ": use another location");
         }
-        if (backup.clusterId() == 0) backup.saveClusterId(id);
+        if (backup.clusterId() != id) backup.saveClusterId(id);
         clusterId = id;
+        if (changed) throw new HistoryGapException("the cluster was restored with the ID " + Long.toHexString(id));
+    }
+
+    /**
+     * Whether a cluster with another ID may add a series to these. A restore sets the Raft term to its time in epoch milliseconds.
+     * So this refuses a new, empty cluster, and a copy of a cluster whose backup has gone on since the copy was made.
+     */
+    private boolean mayContinue(List<BackupSeries> saved, ResponseHeader header) {
+        var restored = Instant.ofEpochMilli(header.getRaftTerm());
+        return options.followsRestore()
+                && saved.stream().allMatch(each -> each.lastFileTime().isBefore(restored));
     }
 
     private void append(Message message) throws IOException {

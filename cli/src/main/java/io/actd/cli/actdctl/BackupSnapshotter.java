@@ -54,6 +54,7 @@ final class BackupSnapshotter {
     /** The next snapshot of the series must have at least this revision. */
     private long minRevision;
 
+    private boolean hasSnapshot;
     private Instant snapshotDue = Instant.MAX;
     private @Nullable FutureTask<Download> running;
 
@@ -72,6 +73,7 @@ final class BackupSnapshotter {
     /** Starts a new series, which immediately needs a snapshot at or after this revision. */
     void begin(BackupSeries newSeries, long revision) {
         series = newSeries;
+        hasSnapshot = !newSeries.snapshots().isEmpty();
         minRevision = revision;
         snapshotDue = Instant.now();
     }
@@ -88,6 +90,11 @@ final class BackupSnapshotter {
             minRevision = Math.max(minRevision, last.revision());
             snapshotDue = nextAfter(last.time());
         }
+    }
+
+    /** Whether the current series has a snapshot, without which it cannot be restored. */
+    boolean hasSnapshot() {
+        return hasSnapshot;
     }
 
     /** Throws if the cluster's current revision is lower than that of the last snapshot. */
@@ -165,6 +172,7 @@ final class BackupSnapshotter {
         long bytes = Files.size(backup.tempSnapshot());
         var file = backup.addSnapshot(snapshot.series, snapshot.time, snapshot.revision);
         minRevision = snapshot.revision;
+        hasSnapshot = true;
         if (snapshot.hash != null) records.append(snapshot.hash);
         log.accept("saved a snapshot of revision " + snapshot.revision + ", " + ByteSizes.text(bytes));
         destination.onSnapshot(new SavedSnapshot(file, snapshot.time, snapshot.revision));

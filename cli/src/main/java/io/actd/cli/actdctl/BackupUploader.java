@@ -1,6 +1,7 @@
 package io.actd.cli.actdctl;
 
 import io.actd.cli.backup.BackupDirectory;
+import io.actd.cli.backup.BackupSeries;
 import io.actd.cli.backup.RetentionPolicy;
 import io.actd.cli.backup.SavedSnapshot;
 import io.actd.cli.backup.Spool;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -20,7 +22,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,8 +83,13 @@ final class BackupUploader implements BackupDestination {
     }
 
     @Override
-    public void prepare(LongSupplier clusterId) throws IOException {
-        if (spool.isNew()) spool.takeOver(clusterId.getAsLong());
+    public boolean needsTakeOver() throws IOException {
+        return spool.isNew();
+    }
+
+    @Override
+    public void takeOver(long clusterId, Predicate<List<BackupSeries>> mayContinue) throws IOException {
+        spool.takeOver(clusterId, mayContinue);
     }
 
     @Override

@@ -20,6 +20,12 @@ public record BackupSeries(
         return directory.getFileName().toString();
     }
 
+    /** Returns when the last change file began. Without one, it is the time of the last snapshot, or else the start time. */
+    public Instant lastFileTime() {
+        if (!changes.isEmpty()) return changes.getLast().time();
+        return snapshots.isEmpty() ? startTime : snapshots.getLast().time();
+    }
+
     /** Returns the local path of a snapshot, as {@link Backup#fetch} does. */
     public Path fetch(SavedSnapshot snapshot) throws IOException {
         return backup.fetch(snapshot.path());

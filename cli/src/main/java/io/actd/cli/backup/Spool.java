@@ -15,12 +15,14 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A local backup directory whose finished files are moved to a bucket. Of the uploaded files it keeps the last change file,
@@ -71,13 +73,18 @@ public final class Spool implements Closeable {
     /**
      * Makes this spool the writer of the bucket, and copies the end of the backup to it.
      *
+     * @param mayContinue whether this cluster may continue the given series of a cluster with another ID
      * @throws CommandException if the bucket has the backup of another cluster, which is then left as it is
      */
-    public synchronized void takeOver(long clusterId) throws IOException {
+    public synchronized void takeOver(long clusterId, Predicate<List<BackupSeries>> mayContinue) throws IOException {
         Files.setPosixFilePermissions(directory.path(), PosixFilePermissions.fromString("rwx------"));
         var cluster = Long.toHexString(clusterId);
         var previous = bucket.cluster();
-        if (!previous.isEmpty() && !previous.equals(cluster)) {
+        if (!previous.isEmpty()
+                && !previous.equals(cluster)
+                && !mayContinue.test(bucket.series())
+                // The previous writer may have followed a restore.
+                && !BackupSeries.cluster(bucket.series()).equals(cluster)) {
             throw CommandException.error(store + " is the backup of cluster " + previous + ", and this is " + cluster
                     + ": use another prefix");
         }

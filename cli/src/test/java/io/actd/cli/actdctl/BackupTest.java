@@ -1,6 +1,7 @@
 package io.actd.cli.actdctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -47,6 +48,7 @@ class BackupTest {
     private Actd server;
     private ActdctlRunner tool;
     private final List<String> log = new CopyOnWriteArrayList<>();
+    private BackupRecorder.Options options = new BackupRecorder.Options(false, false);
     private BackupRecorder recorder;
     private FutureTask<Void> running;
 
@@ -79,7 +81,8 @@ class BackupTest {
     }
 
     private void save(Duration snapshotEvery) {
-        recorder = new BackupRecorder(settings(), new BackupDestination.Local(backup(), null), snapshotEvery, log::add);
+        recorder = new BackupRecorder(
+                settings(), new BackupDestination.Local(backup(), null), snapshotEvery, options, log::add);
         // On its own thread, because the server needs the common pool.
         running = new FutureTask<>(() -> {
             recorder.run();
@@ -142,6 +145,63 @@ class BackupTest {
             metrics.stop(0);
         }
         stopBackup();
+    }
+
+    @Test
+    void keepRetrying_outlastsAnEarlyErrorAndIsReadyOnlyWhileItSaves() throws Exception {
+        tool.run("user", "add", "root:secret");
+        assertEquals(0, tool.run("auth", "enable").exitCode());
+        options = new BackupRecorder.Options(true, false);
+        save(Duration.ZERO);
+        var metrics = recorder.metrics().serve("127.0.0.1:0");
+        try {
+            var url = URI.create("http://127.0.0.1:" + metrics.getAddress().getPort() + "/readyz");
+            await(() -> log.toString().contains("retrying"));
+            assertFalse(succeeds(url));
+            tool.run("auth", "disable", "--user=root:secret");
+            await(() -> succeeds(url));
+            assertEquals(1, lastSnapshot());
+            tool.run("auth", "enable");
+            await(() -> !succeeds(url));
+        } finally {
+            metrics.stop(0);
+        }
+        stopBackup();
+    }
+
+    private static boolean succeeds(URI url) {
+        try {
+            scrape(url);
+            return true;
+        } catch (UncheckedIOException e) {
+            return false;
+        }
+    }
+
+    @Test
+    void followRestore_acceptsOnlyARestoredClusterAndKeepsTheOldSeries() throws Exception {
+        options = new BackupRecorder.Options(false, true);
+        save(Duration.ZERO);
+        long old = put("k", "old");
+        awaitSaved(old);
+        stopBackup();
+        var original = tool;
+        try (var member = restored("with-another-id")) {
+            tool = new ActdctlRunner(member.clientUrls().getFirst());
+            assertTrue(tool.run("backup", "run", backup().toString()).err().contains("use another location"));
+            save(Duration.ZERO);
+            awaitSaved(put("k", "new"));
+            stopBackup();
+        }
+        assertTrue(original.run("backup", "run", backup().toString(), "--follow-restore")
+                .err()
+                .contains("use another location"));
+        assertTrue(actdutl("backup", "verify", backup()).startsWith("0 "));
+        var series = new BackupDirectory(backup()).series();
+        assertEquals(2, series.size());
+        assertEquals(
+                "k\nold\n",
+                fromBackup("k", "--at", old, "--series", series.getFirst().name()));
     }
 
     @Test

@@ -52,6 +52,7 @@ class S3BackupTest {
     private S3Server s3;
     private TcpProxy proxy;
     private TcpProxy memberProxy;
+    private BackupRecorder.Options options = new BackupRecorder.Options(false, false);
     private ActdctlRunner tool;
     private long revision = 1;
 
@@ -116,6 +117,39 @@ class S3BackupTest {
         assertRunFails(tool, "s3://missing/prod", "the bucket does not exist");
         S3Server.configure(s3.url(), "unknown");
         assertRunFails(tool, URL, "the credentials are not valid");
+    }
+
+    @Test
+    void restoreChangesTheClusterId_followRestoreAddsASeries() throws Exception {
+        start(Kind.MINIO);
+        options = new BackupRecorder.Options(true, true);
+        put();
+        var first = new Run("first");
+        awaitLog("uploaded the snapshot");
+        first.stop();
+        var peer = TestServer.peerUrl();
+        var dataDir = directory.resolve("successor");
+        assertContains(
+                "restored " + URL,
+                actdutl(
+                        "backup",
+                        "restore",
+                        URL,
+                        "--data-dir=" + dataDir,
+                        "--initial-cluster=default=" + peer,
+                        "--initial-advertise-peer-urls=" + peer));
+        tool = new ActdctlRunner(closeLater(TestServer.start(dataDir, "http://127.0.0.1:0", peer))
+                .clientUrls()
+                .getFirst());
+        memberProxy = closeLater(new TcpProxy(tool.endpoint()));
+        assertRunFails(tool, URL, "use another prefix");
+
+        log.clear();
+        put();
+        var second = new Run("second");
+        awaitLog("uploaded the snapshot");
+        second.stop();
+        assertRestoresTheSource(2);
     }
 
     @Test
@@ -306,7 +340,7 @@ class S3BackupTest {
                     "",
                     "");
             var uploader = new BackupUploader(spool, Duration.ofSeconds(1), spoolBytes, retention, log::add);
-            recorder = new BackupRecorder(settings, uploader, snapshotEvery, log::add);
+            recorder = new BackupRecorder(settings, uploader, snapshotEvery, options, log::add);
             var server = recorder.metrics().serve("127.0.0.1:0");
             metrics = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/metrics");
             task = new FutureTask<>(() -> {

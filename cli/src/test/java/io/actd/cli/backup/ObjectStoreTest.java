@@ -113,7 +113,7 @@ class ObjectStoreTest {
         try (var server = serve(appending);
                 var spool = new Spool(URL, directory, log::add);
                 var lock = spool.directory().lock()) {
-            var error = assertThrows(IOException.class, () -> spool.takeOver(1));
+            var error = assertThrows(IOException.class, () -> spool.takeOver(1, saved -> false));
             assertTrue(error.getMessage().contains("came back changed"), error::getMessage);
             assertTrue(spool.isNew());
         }
