@@ -43,9 +43,14 @@ record PeerChecks(Diagnosis cluster, MemberStatus member, Findings found) {
         else if (cluster.status().getManaged().getSettings().getPaused())
             finding.setAdvice(advice + " It is not replaced while managed membership is paused.")
                     .addCommands("actdctl cluster resume");
-        else
+        else if (member.getMember().getIsLearner())
             finding.setAdvice(
-                            advice + " Otherwise the leader replaces it after its grace period, if there is a replica.")
+                            "It has no vote. If you have scaled the cluster down, nothing needs to be done:"
+                                    + " the leader removes it after the replica grace period. Otherwise check its process and the network.")
+                    .addCommands("actdctl cluster status");
+        else
+            finding.setAdvice("Unless you have scaled the cluster down, start its process, or repair the network."
+                            + " The leader replaces it after its grace period, if there is a replica.")
                     .addCommands("actdctl cluster status");
     }
 

@@ -118,9 +118,10 @@ final class JoinAcceptor implements MembershipMode.JoinHandler {
         var accepted = List.of(managed.getSettings(), managed.getInitialSettings());
         boolean agrees = accepted.stream().anyMatch(each -> each.getVoters() == sender.getVoters())
                 && accepted.stream().anyMatch(each -> each.getLeaderZone().equals(sender.getLeaderZone()));
+        // One rollout may start this process and change the settings, in either order.
         return !managed.hasSettings() || agrees
                 ? null
-                : reject(Kind.PERMANENT, "conflicting settings: the cluster has " + current + ", this member " + given);
+                : reject(Kind.TEMPORARY, "conflicting settings: the cluster has " + current + ", this member " + given);
     }
 
     private static boolean supports(ProcessFlags sender, ServerVersion version) {

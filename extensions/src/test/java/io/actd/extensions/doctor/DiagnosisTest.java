@@ -81,6 +81,14 @@ class DiagnosisTest {
     }
 
     @Test
+    void managedReplicaIsStopped_adviceAllowsForAScaleDown() {
+        status.getManagedBuilder().getSettingsBuilder().setVoters(3);
+        status.addMembersBuilder().getMemberBuilder().setID(4).setName("m4").setIsLearner(true);
+        expect("unreachable-peer");
+        assertTrue(findings(true).get(0).getAdvice().contains("nothing needs to be done"));
+    }
+
+    @Test
     void votersFail_quorumComesFirstAndNoRemovalIsAdvised() {
         status.setLeader(0);
         expect("no-leader");

@@ -83,9 +83,12 @@ class JoinAcceptorTest {
                 Kind.CONNECTED, request(flags("m4", 2), 4, TestCluster.urlOf(2)).getKind());
         assertTrue(
                 request(flags("m4", 4), 4, TestCluster.urlOf(4)).getReason().contains("no other member has reached"));
+        for (var flags : List.of(flags("m4", 4).setVoters(5), flags("m4", 4).setLeaderZone("b"))) {
+            var rejection = request(flags, 4);
+            assertEquals(Kind.TEMPORARY, rejection.getKind());
+            assertTrue(rejection.getReason().startsWith("conflicting settings"), rejection::toString);
+        }
         for (var flags : List.of(
-                flags("m4", 4).setVoters(5),
-                flags("m4", 4).setLeaderZone("b"),
                 flags("m4", 4).setServerVersion("3.6.0"),
                 flags("m4", 4).setServerVersion("?"),
                 flags("m4", 4).clearPeerUrls(),
