@@ -14,6 +14,9 @@
     <image.base>amazoncorretto:25-al2023-headless</image.base>
     <image.base.amd64>${image.base}</image.base.amd64>
     <image.base.arm64>${image.base}</image.base.arm64>
+    <image.path>/opt/actd/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin</image.path>
+    <!-- kubeadm appends /etcd to its imageRepository, and reads the tag as a version of etcd. -->
+    <kubeadm.image>actd/etcd:3.7.0-actd.${project.version}</kubeadm.image>
     <!-- Only the image for the architecture of the build host gets AOT caches, because creating them runs its JVM. -->
     <training.arch>amd64</training.arch>
     <training.base>${image.base.amd64}</training.base>
@@ -88,7 +91,7 @@
             <volumes><volume>/data</volume></volumes>
             <ports><port>2379</port><port>2380</port></ports>
             <environment>
-              <PATH>/opt/actd/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin</PATH>
+              <PATH>${image.path}</PATH>
               <ETCD_DATA_DIR>/data/actd</ETCD_DATA_DIR>
               <ETCD_LISTEN_CLIENT_URLS>http://0.0.0.0:2379</ETCD_LISTEN_CLIENT_URLS>
               <ETCD_ADVERTISE_CLIENT_URLS>http://localhost:2379</ETCD_ADVERTISE_CLIENT_URLS>
@@ -109,6 +112,7 @@
             <permissions>
               <permission><file>/opt/actd/bin/*</file><mode>755</mode></permission>
               <permission><file>/opt/actd/entrypoint</file><mode>755</mode></permission>
+              <permission><file>/usr/local/bin/*</file><mode>755</mode></permission>
               <!-- Root owns all that Jib adds. The member creates /data/actd for its own user only. -->
               <permission><file>/data</file><mode>777</mode></permission>
             </permissions>
@@ -161,6 +165,53 @@
                 </paths>
               </extraDirectories>
               <outputPaths><tar>${release.directory}/actd-${project.version}-image-arm64.tar</tar></outputPaths>
+            </configuration>
+          </execution>
+          <!-- kubeadm's pod runs the command etcd, passes all settings as flags, and mounts files that only root may read. -->
+          <execution>
+            <id>kubeadm-amd64</id><phase>package</phase><goals><goal>buildTar</goal></goals>
+            <configuration>
+              <from>
+                <image>${image.base.amd64}</image>
+                <platforms><platform><os>linux</os><architecture>amd64</architecture></platform></platforms>
+              </from>
+              <to><image>${kubeadm.image}-amd64</image></to>
+              <container>
+                <entrypoint>/usr/local/bin/etcd</entrypoint>
+                <user>0:0</user>
+                <volumes combine.self="override"/>
+                <environment combine.self="override"><PATH>${image.path}</PATH></environment>
+              </container>
+              <extraDirectories>
+                <paths combine.children="append">
+                  <path><from>${project.build.directory}/linux-amd64</from><into>/opt/actd</into></path>
+                  <path><from>${project.basedir}/kubeadm</from><into>/usr/local/bin</into></path>
+                </paths>
+              </extraDirectories>
+              <outputPaths><tar>${release.directory}/actd-${project.version}-image-kubeadm-amd64.tar</tar></outputPaths>
+            </configuration>
+          </execution>
+          <execution>
+            <id>kubeadm-arm64</id><phase>package</phase><goals><goal>buildTar</goal></goals>
+            <configuration>
+              <from>
+                <image>${image.base.arm64}</image>
+                <platforms><platform><os>linux</os><architecture>arm64</architecture></platform></platforms>
+              </from>
+              <to><image>${kubeadm.image}-arm64</image></to>
+              <container>
+                <entrypoint>/usr/local/bin/etcd</entrypoint>
+                <user>0:0</user>
+                <volumes combine.self="override"/>
+                <environment combine.self="override"><PATH>${image.path}</PATH></environment>
+              </container>
+              <extraDirectories>
+                <paths combine.children="append">
+                  <path><from>${project.build.directory}/linux-arm64</from><into>/opt/actd</into></path>
+                  <path><from>${project.basedir}/kubeadm</from><into>/usr/local/bin</into></path>
+                </paths>
+              </extraDirectories>
+              <outputPaths><tar>${release.directory}/actd-${project.version}-image-kubeadm-arm64.tar</tar></outputPaths>
             </configuration>
           </execution>
         </executions>
