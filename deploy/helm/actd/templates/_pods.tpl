@@ -77,6 +77,13 @@ initContainers: {{- nindent 2 . }}
 {{- end }}
 {{- end }}
 
+{{/* Helm forgets the Job of a failed upgrade. With this owner, Kubernetes deletes the Job when the release is uninstalled. */}}
+{{- define "actd.jobOwner" -}}
+{{- with (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "actd.fullname" .)).metadata -}}
+ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: {{ quote .name }}, uid: {{ quote .uid }}}]
+{{- end }}
+{{- end }}
+
 {{/* The variables with which actdctl connects as root. Takes (list $ ENDPOINTS). */}}
 {{- define "actd.clientEnv" -}}
 {{- $ := first . -}}

@@ -13,7 +13,7 @@ metadata:
   name: {{ $name }}-backup
   {{- include "actd.metadata" (list . "backup") | nindent 2 }}
 spec:
-  replicas: {{ if .Values.restore.from }}0{{ else }}1{{ end }}
+  replicas: {{ include "actd.replicas" . | int | min 1 }}
   # A backup has one writer.
   strategy: {type: Recreate}
   selector:
@@ -31,6 +31,8 @@ spec:
             - {{ quote $backup.destination }}
             - --snapshot-every={{ $backup.snapshotEvery }}
             - --metrics-address=0.0.0.0:2381
+            - --keep-retrying
+            - --follow-restore
             {{- with $backup.keep }}
             - --keep={{ . }}
             {{- end }}
@@ -47,7 +49,8 @@ spec:
           ports:
             - {name: metrics, containerPort: 2381}
           readinessProbe:
-            httpGet: {path: /metrics, port: metrics}
+            httpGet: {path: /readyz, port: metrics}
+            periodSeconds: 5
             timeoutSeconds: 5
           volumeMounts:
             - {name: backup, mountPath: /backup}

@@ -42,6 +42,7 @@ kind: Job
 metadata:
   name: {{ include "actd.fullname" . }}-restore-{{ print $pod .Release.Revision | sha256sum | trunc 8 }}
   {{- include "actd.metadata" (list . "restore") | nindent 2 }}
+  {{- include "actd.jobOwner" . | nindent 2 }}
 spec:
   backoffLimit: 2
   template: {{- $pod | nindent 4 }}

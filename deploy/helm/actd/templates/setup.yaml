@@ -1,15 +1,16 @@
+{{- /* Takes (list $ SCRIPT ARGUMENTS). */}}
 {{- define "actd.setupPod" -}}
+{{- $script := index . 1 }}
+{{- $arguments := last . }}
+{{- with first . -}}
 {{ include "actd.pod" (list . "setup" .Values.setup.podAnnotations) }}
   restartPolicy: OnFailure
   {{- include "actd.jobInitContainers" (list . .Values.setup) | nindent 2 }}
   containers:
     - name: setup
       {{- include "actd.container" (list . .Values.setup.resources) | nindent 6 }}
-      command: {{- list "sh" "-c" (.Files.Get "scripts/setup.sh") "setup" | toYaml | nindent 8 }}
-      args:
-        {{- range $flag, $value := include "actd.membershipFlags" . | fromYaml }}
-        - --{{ $flag }}={{ $value }}
-        {{- end }}
+      command: {{- list "sh" "-c" (.Files.Get $script) "setup" | toYaml | nindent 8 }}
+      args: {{- toYaml $arguments | nindent 8 }}
       env:
         {{- include "actd.clientEnv" (list . (include "actd.serviceUrl" .)) | nindent 8 }}
         - {name: ETCDCTL_DIAL_TIMEOUT, value: 2m}
@@ -25,9 +26,12 @@
     {{- include "actd.clientVolumes" . | nindent 4 }}
     {{- with .Values.setup.extraVolumes }}{{ toYaml . | nindent 4 }}{{ end }}
 {{- end }}
+{{- end }}
 
 {{- if include "actd.replicas" . | int }}
-{{- $pod := include "actd.setupPod" . -}}
+{{- $settings := list }}
+{{- range $flag, $value := include "actd.membershipFlags" . | fromYaml }}{{ $settings = printf "--%s=%v" $flag $value | append $settings }}{{ end }}
+{{- $pod := include "actd.setupPod" (list . "scripts/setup.sh" $settings) -}}
 # Not a hook, which would wait for ready pods: after a change of the settings, new members can join only once this Job has run.
 apiVersion: batch/v1
 kind: Job
@@ -35,8 +39,27 @@ metadata:
   # The pod template of a Job is immutable, so each upgrade replaces the Job.
   name: {{ include "actd.fullname" . }}-setup-{{ print $pod .Release.Revision | sha256sum | trunc 8 }}
   {{- include "actd.metadata" (list . "setup") | nindent 2 }}
+  {{- include "actd.jobOwner" . | nindent 2 }}
 spec:
   # Giving up would leave a cluster that starts late without authentication.
   backoffLimit: 2147483647
   template: {{- $pod | nindent 4 }}
+{{- $name := include "actd.fullname" . }}
+{{- $pods := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 | int }}
+{{- $voters := lookup "v1" "ConfigMap" .Release.Namespace $name | dig "data" "ETCD_VOTERS" 0 | int }}
+{{- if lt (int .Values.replicaCount) (min $pods $voters) }}
+---
+# Fewer pods remain than there are voters now. If this hook fails, Helm stops no pod.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $name }}-lower-voters
+  {{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+  {{- include "actd.metadata" (list . "setup" (dict "annotations" $hook)) | nindent 2 }}
+  {{- include "actd.jobOwner" . | nindent 2 }}
+spec:
+  # Less than Helm's default timeout, so that the Job does not act after the upgrade has failed.
+  activeDeadlineSeconds: 240
+  template: {{- include "actd.setupPod" (list . "scripts/lower-voters.sh" (list (toString .Values.membership.voters))) | nindent 4 }}
+{{- end }}
 {{- end }}

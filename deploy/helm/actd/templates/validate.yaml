@@ -65,3 +65,16 @@
 {{- end }}
 {{- end }}
 {{- end }}
+
+{{- if and $wanted (not $current) (not .Values.restore.from) }}
+{{- $unfinished := list }}
+{{- $restored := false }}
+{{- range (lookup "batch/v1" "Job" .Release.Namespace "").items }}
+{{- if regexMatch (printf "^%s-restore-[0-9a-f]{8}$" $name) .metadata.name }}
+{{- if dig "status" "succeeded" 0 . }}{{ $restored = true }}{{ else }}{{ $unfinished = append $unfinished .metadata.name }}{{ end }}
+{{- end }}
+{{- end }}
+{{- if and $unfinished (not $restored) }}
+{{- fail (printf "the restore has not succeeded, so the members would form an empty cluster; wait for it or repeat it, or to start them anyway, run kubectl delete job %s" (join " " $unfinished)) }}
+{{- end }}
+{{- end }}
