@@ -8,7 +8,7 @@ permissions:
 jobs:
   build:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
@@ -30,6 +30,15 @@ jobs:
         run: >
           sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" mvn -B -pl multi-jvm-tests -am verify
           -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dexcluded.tags=none -Dit.test=ReleaseIT
+      - uses: azure/setup-helm@v4
+        with: {version: v4.2.0}
+      - name: Test the Helm chart in kind
+        run: |
+          kind create cluster --wait 5m
+          kind load image-archive "deploy/target/release/actd-${GITHUB_REF_NAME#v}-image-amd64.tar"
+          testing/kubernetes/chart-test "actd:${GITHUB_REF_NAME#v}-amd64"
+        env:
+          KUBECONFIG: ${{ runner.temp }}/kubeconfig
       - uses: actions/upload-artifact@v5
         with: {name: release, path: deploy/target/release, compression-level: 0, if-no-files-found: error}
   draft:

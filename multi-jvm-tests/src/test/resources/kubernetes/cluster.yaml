@@ -3,11 +3,6 @@ apiVersion: v1
 kind: List
 items:
   - {apiVersion: v1, kind: Namespace, metadata: {name: strict, labels: {pod-security.kubernetes.io/warn: restricted}}}
-  - {apiVersion: v1, kind: Node, metadata: {name: node-0, labels: {topology.kubernetes.io/zone: a, z: z}}}
-  - {apiVersion: v1, kind: Node, metadata: {name: node-1, labels: {topology.kubernetes.io/zone: b, z: z}}}
-  - {apiVersion: v1, kind: Node, metadata: {name: node-2, labels: {topology.kubernetes.io/zone: c, z: z}}}
-  - {apiVersion: v1, kind: Node, metadata: {name: node-3}}
-  - {apiVersion: v1, kind: Node, metadata: {name: node-4, labels: {topology.kubernetes.io/zone: b, z: z}}}
   - apiVersion: apiextensions.k8s.io/v1
     kind: CustomResourceDefinition
     metadata: {name: certificates.cert-manager.io}

@@ -68,16 +68,6 @@ public final class KubeApiServer implements AutoCloseable {
         }
     }
 
-    /** The HTTPS port on 127.0.0.1. */
-    public int port() {
-        return port;
-    }
-
-    /** The PEM file of the CA that has signed the server's certificate. */
-    public Path caFile() {
-        return directory.resolve("ca.crt");
-    }
-
     /** Runs a client such as kubectl or helm as an administrator, with this standard input. */
     public ExternalCommand.Result run(String program, String input, String... arguments) {
         var environment =

@@ -15,15 +15,15 @@ final class Prometheus implements AutoCloseable {
     private final String address = "127.0.0.1:" + Ports.free();
     private final ExternalMember process;
 
-    Prometheus(Path directory, String job, List<LocalPod> targets) throws IOException {
+    Prometheus(Path directory, String job, List<String> targets) throws IOException {
         var config = Files.writeString(directory.resolve("prometheus.yaml"), """
                 global: {scrape_interval: 3s, evaluation_interval: 1s}
                 rule_files: ["%s"]
                 scrape_configs: [{job_name: %s, static_configs: [{targets: %s}]}]
                 """.formatted(
-                Tools.CHART.resolve("monitoring/alerts.yaml").toRealPath(),
-                job,
-                targets.stream().map(pod -> "'" + pod.endpoint("metrics") + "'").toList()));
+                        Tools.CHART.resolve("monitoring/alerts.yaml").toRealPath(),
+                        job,
+                        targets.stream().map(target -> "'" + target + "'").toList()));
         var command = Tools.command(
                 "prometheus",
                 "--config.file=" + config,

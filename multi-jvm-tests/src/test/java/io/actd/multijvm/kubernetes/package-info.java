@@ -1,4 +1,4 @@
-/** Tests the Helm chart and the monitoring files with Helm, kube-apiserver, Prometheus and real members, but without a kubelet. */
+/** Tests the Helm chart, the images and the monitoring files with Kubernetes, Helm, Prometheus and real members. */
 @NullMarked
 package io.actd.multijvm.kubernetes;
 
