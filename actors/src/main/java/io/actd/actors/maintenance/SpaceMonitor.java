@@ -13,6 +13,7 @@ import io.actd.persistence.environment.DiskSpace;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.persistence.wal.Wal;
+import io.actd.protocol.Feature;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
@@ -227,12 +228,19 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
         boolean diskFull = space.spareBytes() < 0
                 && !dispensable
                 && member.state().membership().isVoter(member.memberId());
-        if ((diskFull || heapFull) && !proposing && member.status().hasLeader() && !NoSpaceAlarm.isRaised(member)) {
+        if ((diskFull || heapFull) && mayRaiseAlarm()) {
             if (heapFull) NoSpaceAlarm.logHeapFull(member);
             else log.warn("the disk is nearly full; raising alarm");
             propose(NoSpaceAlarm.of(member, member));
         }
         clearIfRecovered(dispensable || space.missingFor(0) == 0);
+    }
+
+    /** No member could clear an alarm that precedes {@link Feature#EXTENSIONS} in the log, so a new cluster first decides its version. */
+    private boolean mayRaiseAlarm() {
+        var cluster = member.state().members();
+        boolean versionDecided = cluster.allows(Feature.EXTENSIONS) || (cluster.version() != null && !starting);
+        return versionDecided && !proposing && member.status().hasLeader() && !NoSpaceAlarm.isRaised(member);
     }
 
     /** A member follows the log for as long as it safely can, because the deletions and compactions in it may end the shortage. */

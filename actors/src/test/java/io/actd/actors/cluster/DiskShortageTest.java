@@ -5,11 +5,13 @@ import static io.actd.actors.cluster.TestCluster.await;
 import static io.actd.actors.cluster.TestMember.assertRejected;
 import static io.actd.actors.cluster.TestMember.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.actd.actors.maintenance.NoSpaceAlarm;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.api.AlarmType;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +31,8 @@ class DiskShortageTest {
     @BeforeEach
     void start(@TempDir Path dir) {
         cluster = TestCluster.ofThree(dir, Duration.ofSeconds(2));
+        cluster.awaitAll(
+                "the cluster version", member -> member.api().state().members().allows(Feature.EXTENSIONS));
     }
 
     @AfterEach
@@ -85,6 +89,19 @@ class DiskShortageTest {
         await("cleared", () -> !hasAlarm(leader));
         awaitShortage(full.getLast(), "its disk is full");
         ok(leader.put("k", "v"));
+    }
+
+    @Test
+    void newClusterWithFullDisks_raisesTheAlarmAfterItsVersionIsDecided(@TempDir Path dir) {
+        try (var created = TestCluster.withoutLeaseCheckpoints(dir)) {
+            // Without announcements, the leader waits for the versions of its peers.
+            created.network.drop(message -> message instanceof PeerMessage.Alive);
+            created.all().forEach(member -> member.volume.freeMib = 200);
+            created.all().forEach(TestMember::start);
+            var member = created.leader();
+            await("the alarm", () -> hasAlarm(member));
+            assertNotNull(member.api().state().members().version());
+        }
     }
 
     @Test
