@@ -14,6 +14,9 @@ import io.actd.multijvm.server.Servers;
 import io.actd.multijvm.wal.WalFile;
 import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.testkit.Ports;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -216,6 +219,21 @@ public final class ClusterMember extends ServerProcess {
         WalFile wal = WalFile.newest(config().walDir());
         WalFile.Record middle = wal.records().get(wal.records().size() / 2);
         WalFile.flip(wal.path(), (middle.begin() + middle.end()) / 2, 0);
+    }
+
+    /** Flips a bit this many bytes after a key in each blob file that has it. The member must be down, and may not have stored the key yet. */
+    public void flipBitInValue(String key, int offset) throws IOException {
+        assertFalse(isAlive(), this + " still runs");
+        try (var files = Files.walk(config().dataDir())) {
+            for (var blob :
+                    files.filter(file -> file.toString().endsWith(".blob")).toList()) {
+                var content = Files.readString(blob, StandardCharsets.ISO_8859_1);
+                int position = content.indexOf(key);
+                if (position < 0 || position + offset >= content.length()) continue;
+                WalFile.flip(blob, position + offset, 0);
+                faults.record(Kind.STORE_DAMAGED);
+            }
+        }
     }
 
     /** Restarts the member. It must log where its WAL is corrupt, and become a voter again. */

@@ -275,6 +275,13 @@ public final class FaultCluster extends Members<ClusterMember>
         faults.record(Kind.PARTITION);
     }
 
+    /** Gives the links to and from the member this delay and this bandwidth. */
+    public void narrowLinks(ClusterMember member, Duration delay, long bitsPerSecond) {
+        assertTrue(proxies, "narrow links need withProxies()");
+        network.shape(member, delay, bitsPerSecond);
+        faults.record(Kind.NARROW_LINKS);
+    }
+
     /** Unplugs the member: all packets from and to it are silently dropped, including those of clients. */
     public void unplug(ClusterMember member) {
         member.awaitStatus();
@@ -293,7 +300,7 @@ public final class FaultCluster extends Members<ClusterMember>
         faults.record(Kind.PACKETS_LOST);
     }
 
-    /** Ends all partitions, delivers the data that they held back, reconnects unplugged members, and stops packet loss. */
+    /** Ends all partitions, delivers the data that they held back, reconnects unplugged members, widens narrow links, and stops packet loss. */
     public void heal() {
         network.heal();
         if (namespaces != null) namespaces.plugIn();

@@ -7,6 +7,7 @@ import io.actd.testkit.TcpProxy.Link;
 import io.actd.testkit.TcpProxy.Route;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +59,17 @@ final class Network {
         Await.until("the partition holds back data", () -> blocked.stream().allMatch(Link::hasHeldBack));
     }
 
-    /** Opens all links, and delivers the data that they have held back. */
+    /** Delays and limits both directions of all links that this member has used. */
+    void shape(ClusterMember member, Duration delay, long bitsPerSecond) {
+        links.forEach((direction, link) -> {
+            if (direction.from.equals(member.name()) || direction.to.equals(member.name()))
+                link.shape(delay, bitsPerSecond);
+        });
+    }
+
+    /** Opens all links, delivers the data that they have held back, and lifts their limits. */
     void heal() {
+        links.values().forEach(link -> link.shape(Duration.ZERO, 0));
         blocked.forEach(Link::open);
         blocked.clear();
     }

@@ -7,9 +7,11 @@ import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.cluster.Load;
 import io.actd.multijvm.report.TestCounters;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,6 +72,34 @@ class RepeatedKillsIT {
         load.awaitExtensionsUsed();
     }
 
+    // Each member has another damaged value, so every value keeps an intact copy.
+    @Test
+    void damagedSlowAndDistantMembersKilled_keepAcknowledgedWrites() throws IOException {
+        Load load = cluster.withProxies().start(3).lightLoad(THINK_TIME).putLargeValues(3);
+        var keys = List.of("/large/0", "/large/1", "/large/2");
+        var values = keys.stream().map(cluster.member(0)::get).toList();
+        cluster.members().forEach(member -> member.restartWithSyncDelay(Duration.ofSeconds(1)));
+        for (int i = 0; i < FaultCluster.times(2); i++) {
+            var slow = cluster.member(random.nextInt(3));
+            slow.slowDisk();
+            cluster.narrowLinks(cluster.member(random.nextInt(3)), Duration.ofMillis(40), 5_000_000);
+            for (int j = 0; j < 3; j++) {
+                var killed = killSome();
+                for (var member : killed)
+                    member.flipBitInValue(keys.get(cluster.members().indexOf(member)), 100 + random.nextInt(1_000_000));
+                killed.forEach(ClusterMember::relaunch);
+                load.awaitWrites(1 + random.nextInt(30));
+            }
+            for (var member : cluster.members()) {
+                member.awaitReady();
+                assertTrue(values.equals(keys.stream().map(member::get).toList()), member + " has the same values");
+            }
+            slow.fastDisk();
+            cluster.heal();
+        }
+        assertTrue(cluster.timesLogged("found damaged records") > 0, "no member has found the damage");
+    }
+
     private void killInCheckpoint(ClusterMember member) {
         member.kill();
         member.relaunchAndKillInCheckpoint(2 + random.nextInt(3));
@@ -90,13 +120,17 @@ class RepeatedKillsIT {
 
     /** The first member always returns at a new peer address. */
     private void killAndLaunchSome() {
+        for (var member : killSome()) {
+            if (member == cluster.member(0)) member.relaunchAtNewAddress();
+            else member.relaunch();
+        }
+    }
+
+    private List<ClusterMember> killSome() {
         var members = new ArrayList<>(cluster.members());
         Collections.shuffle(members, random);
         var killed = members.subList(0, 1 + random.nextInt(members.size()));
         killed.forEach(ClusterMember::kill);
-        for (var member : killed) {
-            if (member == cluster.member(0)) member.relaunchAtNewAddress();
-            else member.relaunch();
-        }
+        return killed;
     }
 }

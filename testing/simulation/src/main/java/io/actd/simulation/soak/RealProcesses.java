@@ -45,7 +45,7 @@ final class RealProcesses {
             "CrashIT,PowerLostIT,SingleMemberPowerLostIT,MemberReplacedIT,DiskFullIT,CorruptStoreIT";
 
     /** The average for {@code RepeatedKillsIT} at scale 1. */
-    private static final int KILLS_PER_SCALE = 33;
+    private static final int KILLS_PER_SCALE = 45;
 
     private static final int MAX_KILLS_SCALE = 4;
 

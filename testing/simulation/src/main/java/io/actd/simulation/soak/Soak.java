@@ -271,6 +271,9 @@ public final class Soak implements Callable<Integer> {
         counts.put("disk full", result.faults(Kind.DISK_FULL));
         counts.put("disk failing", result.faults(Kind.DISK_ERRORS));
         counts.put("disk slow", result.faults(Kind.SLOW_DISK));
+        counts.put("store damaged", result.faults(Kind.STORE_DAMAGED));
+        counts.put("slow CPU or WAL, or hanging store", result.faults(Kind.SLOW_CPU, Kind.SLOW_WAL, Kind.STORE_HANGS));
+        counts.put("narrow links", result.faults(Kind.LOW_BANDWIDTH));
         counts.put("clock wrong", result.faults(Kind.CLOCK_JUMP, Kind.CLOCK_DRIFT));
         counts.put(
                 "network cut",
