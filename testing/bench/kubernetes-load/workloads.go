@@ -23,6 +23,8 @@ const (
 	writerCount = 50  // of background updates; divides podCount, so that each pod has one writer
 )
 
+const ordinaryRate = 240 // requests per second
+
 var workloads = map[string]func(*run){
 	"prepare":         prepare,
 	"list":            list,
@@ -30,6 +32,7 @@ var workloads = map[string]func(*run){
 	"watch":           watch,
 	"consistent-read": consistentRead,
 	"update":          update,
+	"ordinary":        ordinary,
 	"puts":            floodPuts(500, smallBytes),
 
 	"victim":        victim,
@@ -179,6 +182,35 @@ func update(r *run) {
 	pods := loadPods(r)
 	r.begin()
 	r.repeat(func(client int) error { return pods.update(client, len(r.clients)) })
+}
+
+// ordinary sends updates and linearizable Gets in turn at a fixed rate, while three clients watch all pods. An operation is timed
+// from when it was due, so a stall counts for every request that it delays.
+func ordinary(r *run) {
+	pods := loadPods(r)
+	for _, client := range r.clients[:3] {
+		responses := client.Watch(clientv3.WithRequireLeader(r.ctx), podPrefix, clientv3.WithPrefix(), clientv3.WithPrevKV())
+		go func() {
+			for range responses {
+			}
+		}()
+	}
+	r.begin()
+	interval, clients := time.Second/ordinaryRate, len(r.clients)
+	for client := range clients {
+		r.tasks.Go(func() {
+			for n := client; n < int(r.duration/interval); n += clients {
+				due := r.start.Add(time.Duration(n) * interval)
+				time.Sleep(time.Until(due))
+				if (client+n/clients)%2 == 0 {
+					r.record(due, pods.update(client, clients))
+				} else {
+					_, err := r.clients[client].Get(r.ctx, podKey(mathrand.IntN(podCount)))
+					r.record(due, err)
+				}
+			}
+		})
+	}
 }
 
 // pods holds the mod revision of each pod, as the API server's cache does.

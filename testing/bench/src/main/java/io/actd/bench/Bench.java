@@ -1,5 +1,6 @@
 package io.actd.bench;
 
+import com.google.common.collect.Iterables;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -55,7 +57,7 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--seconds",
             description =
-                    "of a round (default: 5; with --kubernetes 10, --fairness 6, --start 6 for idle, 30 for cluster and 25 for puts), or of the load of --large (default: 1800)")
+                    "of a round (default: 5; with --kubernetes 10, --fairness 6, --start 6 for idle, 30 for cluster, 60 for ordinary and 25 for puts), or of the load of --large (default: 1800)")
     private Optional<Integer> secondsOption = Optional.empty();
 
     @Option(
@@ -63,6 +65,12 @@ public final class Bench implements Callable<Integer> {
             description =
                     "measured rounds (default: 2; with --failures 1; with --start 3; with --managed 4; with --kubernetes 1, and twice as many of update)")
     private Optional<Integer> roundsOption = Optional.empty();
+
+    @Option(
+            names = "--runs",
+            description =
+                    "repeat everything on new members, and report the medians (default: ${DEFAULT-VALUE}); for single requests, --kubernetes, --start and --sizes")
+    private int runs = 1;
 
     @Option(
             names = "--warm-up",
@@ -90,7 +98,7 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--start",
             description =
-                    "measure new members instead (needs Go). --only selects from idle (start time and RSS of one), cluster (CPU time of three idle members) and puts (on three)")
+                    "measure new members instead (needs Go). --only selects from idle (start time and RSS of one), cluster (CPU time of three idle members), ordinary (240 requests a second on three) and puts (on three)")
     private boolean start;
 
     @Option(
@@ -218,25 +226,36 @@ public final class Bench implements Callable<Integer> {
             measureManaged(workDir, results);
         } else if (restart) {
             RestartBenchmark.compare(startActd, startEtcd, out);
-        } else if (start) {
-            var benchmark = new StartBenchmark(startActd, startEtcd);
-            if (only.matcher("idle").find())
-                results.add("start-idle", benchmark.idleMember(roundsOption.orElse(3), secondsOption.orElse(6)));
-            if (only.matcher("cluster").find())
-                results.add("start-idle-cluster", benchmark.idleCluster(secondsOption.orElse(30)));
-            if (only.matcher("puts").find()) results.add("start-puts", benchmark.firstPuts(secondsOption.orElse(25)));
         } else {
-            try (var ours = startActd.start(members);
-                    var theirs = startEtcd.start(members)) {
-                if (kubernetes)
-                    new KubernetesBenchmark(workDir, members, steadyState(10, 1, 60))
-                            .compare(ours, theirs, only, results);
-                else compareRequests(ours, theirs, results);
+            for (int run = 0; run < runs; run++) {
+                if (start) compareNewMembers(new StartBenchmark(startActd, startEtcd), results);
+                else compareLoads(startActd, startEtcd, workDir, results);
             }
         }
         results.summarize();
         results.print(out);
         return 0;
+    }
+
+    private void compareNewMembers(StartBenchmark benchmark, ResultsFile results) throws Exception {
+        if (only.matcher("idle").find())
+            results.add("start-idle", benchmark.idleMember(roundsOption.orElse(3), secondsOption.orElse(6)));
+        if (only.matcher("cluster").find())
+            results.add("start-idle-cluster", benchmark.idleCluster(secondsOption.orElse(30)));
+        if (only.matcher("ordinary").find())
+            results.add("start-puts", benchmark.ordinaryLoad(secondsOption.orElse(60)));
+        if (only.matcher("puts").find()) results.add("start-puts", benchmark.firstPuts(secondsOption.orElse(25)));
+    }
+
+    private void compareLoads(
+            ServerUnderTest.Starter startActd, ServerUnderTest.Starter startEtcd, Path workDir, ResultsFile results)
+            throws Exception {
+        try (var ours = startActd.start(members);
+                var theirs = startEtcd.start(members)) {
+            if (kubernetes)
+                new KubernetesBenchmark(workDir, members, steadyState(10, 1, 60)).compare(ours, theirs, only, results);
+            else compareRequests(ours, theirs, results);
+        }
     }
 
     /** Kills the members and load generators, even if the run was interrupted, and deletes their data but not their logs. */
@@ -302,7 +321,7 @@ public final class Bench implements Callable<Integer> {
 
     private void measureSizes(Path workDir) throws Exception {
         var results = new StoreSizeResults(Path.of(""), flags.isEmpty() && !noWrite);
-        for (var size : sizes) {
+        for (var size : Iterables.concat(Collections.nCopies(runs, sizes))) {
             for (var name : List.of("actd", other())) {
                 if (!runs(name)) continue;
                 var allFlags = new ArrayList<>(List.of(size.quotaFlag()));

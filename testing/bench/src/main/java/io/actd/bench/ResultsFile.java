@@ -1,10 +1,13 @@
 package io.actd.bench;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,6 +21,9 @@ final class ResultsFile {
     private final Path file;
     private final boolean writes;
     private final Map<String, Table> added = new LinkedHashMap<>();
+
+    /** By the section and the first cell of the row. */
+    private final ListMultimap<List<String>, Table> runs = ArrayListMultimap.create();
 
     /**
      * @param root of the source tree
@@ -34,10 +40,13 @@ final class ResultsFile {
         this.writes = writes;
     }
 
-    /** Merges rows into the table of a section. */
-    void add(String section, Table rows) throws IOException {
-        added.merge(section, rows, Table::merge);
-        if (writes) replace(section, "\n" + table(section).merge(rows).markdown() + "\n");
+    /** Merges one row into the table of a section. A row that this object was given before becomes the {@link Table#median} of its runs. */
+    void add(String section, Table row) throws IOException {
+        var all = runs.get(List.of(section, row.rows().getFirst().getFirst()));
+        all.add(row);
+        var median = Table.median(all);
+        added.merge(section, median, Table::merge);
+        if (writes) replace(section, "\n" + table(section).merge(median).markdown() + "\n");
     }
 
     /** Replaces the text between a section's markers. */

@@ -7,6 +7,8 @@ import java.util.LongSummaryStatistics;
 
 /** New members, with empty data directories. */
 record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd) {
+    static final String ORDINARY_LOAD = "240 requests a second";
+
     private static final int CONNECTIONS = 50;
 
     /** The means of the time until one member accepts a Put, and of its RSS after {@code seconds} without requests. */
@@ -65,6 +67,21 @@ record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd
         }
     }
 
+    /** The everyday requests of a Kubernetes API server on three members, in their second period of {@code seconds}. */
+    Table ordinaryLoad(int seconds) throws IOException, InterruptedException {
+        var conditions = seconds + " s after " + seconds + " s";
+        return new Comparison(ORDINARY_LOAD, ordinary(actd, seconds), ordinary(etcd, seconds), conditions).table();
+    }
+
+    private static Sample ordinary(ServerUnderTest.Starter starter, int seconds)
+            throws IOException, InterruptedException {
+        try (var target = starter.start(3)) {
+            run(target, "prepare", seconds);
+            run(target, "ordinary", seconds);
+            return run(target, "ordinary", seconds);
+        }
+    }
+
     /** Puts on three members, from the moment when all serve. */
     Table firstPuts(int seconds) throws IOException, InterruptedException {
         return new Comparison("Put, 500 clients", puts(actd, seconds), puts(etcd, seconds), seconds + " s").table();
@@ -72,9 +89,14 @@ record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd
 
     private static Sample puts(ServerUnderTest.Starter starter, int seconds) throws IOException, InterruptedException {
         try (var target = starter.start(3)) {
-            var generator = KubernetesBenchmark.startGenerator(
-                    target, ServerUnderTest.Members.ALL, "puts", CONNECTIONS, "-seconds=" + seconds);
-            return KubernetesBenchmark.measure(generator, target, false);
+            return run(target, "puts", seconds);
         }
+    }
+
+    private static Sample run(ServerUnderTest target, String workload, int seconds)
+            throws IOException, InterruptedException {
+        var generator = KubernetesBenchmark.startGenerator(
+                target, ServerUnderTest.Members.ALL, workload, CONNECTIONS, "-seconds=" + seconds);
+        return KubernetesBenchmark.measure(generator, target, false).print(workload, target.name);
     }
 }

@@ -3,6 +3,8 @@ package io.actd.bench;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -69,6 +71,9 @@ final class StoreSizeResults {
     private final boolean writes;
     private final Map<Key, Double> values = new HashMap<>();
 
+    /** What this process has measured. The value of a key is the median. */
+    private final ListMultimap<Key, Double> runs = ArrayListMultimap.create();
+
     /**
      * @param root of the source tree
      * @param writes false to neither read the earlier results nor change any file
@@ -96,7 +101,8 @@ final class StoreSizeResults {
     }
 
     private void put(Key key, double value) throws IOException {
-        values.put(key, Double.parseDouble(number(value)));
+        runs.put(key, value);
+        values.put(key, Double.parseDouble(number(FailureReport.median(runs.get(key), Double::doubleValue))));
         if (!writes) return;
         var lines = new ArrayList<String>();
         values.forEach((k, v) -> lines.add(String.join(",", k.server, k.size.toString(), k.figure, number(v))));

@@ -2,6 +2,8 @@ package io.actd.bench;
 
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.primitives.Doubles;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,6 +23,25 @@ record Table(List<String> header, List<List<String>> rows) {
         return lines.isEmpty()
                 ? new Table(List.of(), lines)
                 : new Table(lines.getFirst(), lines.subList(1, lines.size()));
+    }
+
+    /**
+     * Combines several runs of one row. Of each cell with a ratio, it takes the run with the median ratio, and of each number the median.
+     * It lists the failures of all runs. Any other cell is that of the last run.
+     */
+    static Table median(List<Table> runs) {
+        var last = runs.getLast();
+        if (runs.size() == 1) return last;
+        var row = new ArrayList<String>();
+        for (var title : last.header) {
+            var cells = runs.stream().map(run -> run.column(title).getFirst()).toList();
+            if (title.equals("measured")) row.add(cells.getLast() + ", median of " + runs.size() + " runs");
+            else if (title.equals("failed")) row.add(String.join(", ", cells));
+            else if (cells.stream().allMatch(cell -> cell.contains(" = ") || Doubles.tryParse(cell) != null))
+                row.add(FailureReport.median(cells, Comparison::ratio));
+            else row.add(cells.getLast());
+        }
+        return of(last.header, row);
     }
 
     /** Replaces or appends the rows of the newer table. If the columns differ, only its rows remain. */

@@ -79,6 +79,23 @@ class ResultsTest {
     }
 
     @Test
+    void rowOfSeveralRuns_hasTheMedianOfEachColumn() throws Exception {
+        var file = Files.createDirectories(root.resolve("testing/bench")).resolve("RESULTS.md");
+        Files.writeString(file, "<!-- runs -->\n<!-- /runs -->\n");
+        var results = new ResultsFile(root, true);
+        results.add("runs", row("update", new Sample(4, 1, 1, 12_000, 0.3, 1, 0)));
+        results.add("runs", row("update", new Sample(20, 1, 1, 8000, 0.1, 1, 5)));
+        results.add("runs", row("update", new Sample(2, 1, 1, 2000, 0.02, 1, 0)));
+
+        var table = results.table("runs");
+        assertEquals("4.0 / 2.0 = **2.00**", table.cell("update", "operations/s"));
+        assertEquals("8000 / 4000 = **2.00**", table.cell("update", Comparison.CPU));
+        assertEquals("10.0", table.cell("update", "JIT %"));
+        assertEquals("0 / 7, 5 / 7, 0 / 7", table.cell("update", "failed"));
+        assertTrue(table.cell("update", "measured").endsWith("10 s, median of 3 runs"));
+    }
+
+    @Test
     void summary_isThatOfThePublishedResults() throws Exception {
         var checkout = Path.of("../..");
         for (var page : List.of("README.md", "testing/bench/RESULTS.md", "docs/operations/sizing.md")) {
