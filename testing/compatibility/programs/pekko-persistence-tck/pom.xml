@@ -5,5 +5,6 @@
   <groupId>io.actd</groupId><artifactId>pekko-persistence-tck</artifactId><version>1</version>
   <dependencies>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-tck_2.13</artifactId><version>${pekko.version}</version></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-query_2.13</artifactId><version>${pekko.version}</version></dependency>
   </dependencies>
 </project>

@@ -499,6 +499,13 @@ class ReadJournalIT {
         }
     }
 
+    /** Among the bindings of unrelated supertypes, Pekko's choice differs from one JVM to the next. */
+    @Test
+    void sliceOffset_hasABindingOfItsOwnClass() {
+        var bindings = system.settings().config().getObject("pekko.actor.serialization-bindings");
+        assertEquals("actd-slice-offset", bindings.unwrapped().get(SliceOffset.class.getName()));
+    }
+
     @Test
     void partlyDeletedWrite_sliceQueriesReturnTheRest() throws Exception {
         var ledger = Ledger.of(system, "cart|1");
