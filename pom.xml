@@ -102,7 +102,7 @@
     <!-- JVMs of tests spend much of their time on loading classes and touching new memory. Members in their own processes verify classes. -->
     <test.startup.args>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseTransparentHugePages</test.startup.args>
     <!-- Pekko's test kit waits 3 to 10 seconds by default, which a busy machine exceeds. -->
-    <testkit.timeouts>-Dpekko.actor.testkit.typed.single-expect-default=30s -Dpekko.actor.testkit.typed.default-timeout=30s -Dpekko.actor.testkit.typed.system-shutdown-default=30s</testkit.timeouts>
+    <testkit.timeouts>-Dpekko.actor.testkit.typed.single-expect-default=30s -Dpekko.actor.testkit.typed.default-timeout=30s -Dpekko.actor.testkit.typed.system-shutdown-default=30s -Dpekko.logger-startup-timeout=60s</testkit.timeouts>
     <!-- The number of JVMs among which the test classes of a module are divided; with test.reuse.jvms=false, each gets its own. -->
     <test.jvms>1</test.jvms>
     <test.reuse.jvms>true</test.reuse.jvms>

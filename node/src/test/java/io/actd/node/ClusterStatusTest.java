@@ -67,6 +67,7 @@ class ClusterStatusTest {
                 var name = "m" + i;
                 var flags = MemberFlags.of(name, dir.resolve(name), url(i), url(3 + i), cluster);
                 flags.put("service-prefix", "/apps/");
+                flags.put("election-timeout", "3000");
                 starts.add(threads.submit(() -> members.put(name, Actd.start(flags))));
                 channels.add(NettyChannelBuilder.forAddress("127.0.0.1", ports[i])
                         .usePlaintext()

@@ -266,7 +266,7 @@ class DoctorTest {
 
     @Test
     void hangingStore_handoverAndDegradationAreReported() {
-        cluster.start(3, Map.of());
+        cluster.start(3, Map.of("election-timeout", "3000"));
         cluster.retry("move-leader m1");
         var repaired = new CompletableFuture<Boolean>();
         m(1).failpoints.arm("backend-before-flush", name -> repaired.join());

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Beside each aggressor, victims at the leader and at a follower lose no lease and no event, none of their requests fails, and
  * there is no election. The election timeout, and with it the request timeout, is so long that a slow machine does not reach it.
+ * The members share the processors with the aggressor, so one of them may really be slower. It must not hand over for that here.
  * {@code testing/bench/run --fairness} measures the latencies.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
@@ -53,7 +54,7 @@ class FairnessIT {
 
     @BeforeAll
     static void start() {
-        cluster = Members.start(SERVERS, 3, "--election-timeout=10000");
+        cluster = Members.start(SERVERS, 3, "--election-timeout=10000", Members.KEEP_SLOW_MEMBERS);
         fill("listed/", 5000);
     }
 

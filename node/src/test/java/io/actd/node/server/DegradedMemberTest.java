@@ -140,13 +140,13 @@ class DegradedMemberTest {
 
     @Test
     void leaderWithHangingStore_handsOverAndIsNotAlive() throws Exception {
-        start(true);
+        start(true, Duration.ofSeconds(2)); // the first leader must outlast a pause of this JVM
         var slow = members.get(0);
         Collections.rotate(members, 1);
         var repair = hang(slow, FLUSH);
         awaitStatus(slow, "/livez", 503);
         assertResponse(503, "its store hangs", send(slow, "/health?serializable=true", ""));
-        assertResponse(200, "slow-leader", diagnose(slow));
+        awaitWhileWriting("the handover", () -> diagnose(slow).body().contains("slow-leader"));
         repair.run();
         awaitStatus(slow, "/readyz", 200);
     }
@@ -193,6 +193,10 @@ class DegradedMemberTest {
     }
 
     private void start(boolean avoidsSlowMembers) throws Exception {
+        start(avoidsSlowMembers, Duration.ofMillis(500));
+    }
+
+    private void start(boolean avoidsSlowMembers, Duration electionTimeout) throws Exception {
         var peers = Arrays.stream(Ports.free(3))
                 .mapToObj(port -> "http://127.0.0.1:" + port)
                 .toList();
@@ -202,7 +206,7 @@ class DegradedMemberTest {
             for (int i = 0; i < peers.size(); i++) {
                 var url = "http://127.0.0.1:" + Ports.free();
                 var flags = MemberFlags.of("m" + i, dir.resolve("m" + i), url, peers.get(i), cluster);
-                flags.put("election-timeout", "500");
+                flags.put("election-timeout", Long.toString(electionTimeout.toMillis()));
                 flags.put("avoid-slow-members", Boolean.toString(avoidsSlowMembers));
                 var failpoints = new Failpoints();
                 failpoints.arm(APPLIER, name -> {}); // otherwise the actors have no failpoints

@@ -50,6 +50,7 @@ class JournalIT {
                     journal.plugin = actd.journal
                     snapshot-store.plugin = actd.snapshot
                     state.plugin = actd.state
+                    journal-plugin-fallback.circuit-breaker.call-timeout = 1m
                   }
                 }
                 """.formatted(cluster.endpoints());

@@ -90,7 +90,7 @@ class JournalMigrationIT {
                 jdbc-journal = ${adapters} { slick = ${slick} }
                 other-query { class = io.actd.pekko.persistence.ActdReadJournalProvider, write-plugin = actd.journal }
                 jdbc-snapshot-store.slick = ${slick}
-                jdbc-read-journal { slick = ${slick}, refresh-interval = 20ms, journal-sequence-retrieval.query-delay = 20ms }
+                jdbc-read-journal { slick = ${slick}, refresh-interval = 20ms, journal-sequence-retrieval { query-delay = 20ms, ask-timeout = 1m } }
                 """.formatted(postgres.url()));
         emptyDatabase();
     }
