@@ -36,6 +36,7 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
@@ -59,6 +60,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.japi.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -327,8 +329,14 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public CompletionStage<Set<Long>> findReplicas(long index) {
-        return Ask.ask(
-                actors().raftNode(), replyTo -> new RaftNode.FindReplicas(index, replyTo), ASK_TIMEOUT, scheduler);
+        return ask(actors().raftNode(), replyTo -> new RaftNode.FindReplicas(index, replyTo));
+    }
+
+    /** Pekko reports an actor that has already terminated as a timeout. */
+    private <M, R> CompletionStage<R> ask(ActorRef<M> actor, Function<ActorRef<R>, M> request) {
+        return Ask.ask(actor, request, ASK_TIMEOUT, scheduler).exceptionally(timeout -> {
+            throw new RequestException(EtcdError.STOPPED);
+        });
     }
 
     /**
@@ -455,15 +463,14 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public CompletionStage<Done> afterCompaction() {
-        return Ask.ask(actors().flusher(), StoreFlusher.AfterCompaction::new, ASK_TIMEOUT, scheduler);
+        return ask(actors().flusher(), StoreFlusher.AfterCompaction::new);
     }
 
     @Override
     public CompletionStage<Done> afterFlush() {
         long index = state().appliedIndex();
         actors().raftNode().tell(new RaftNode.ToApplier(Applier.FlushDue.INSTANCE));
-        return Ask.ask(
-                actors().flusher(), replyTo -> new StoreFlusher.AfterFlush(index, replyTo), ASK_TIMEOUT, scheduler);
+        return ask(actors().flusher(), replyTo -> new StoreFlusher.AfterFlush(index, replyTo));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.actd.actors;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -30,6 +31,7 @@ import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.CompactionRequest;
@@ -54,6 +56,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
@@ -250,6 +253,18 @@ class MemberTest {
                 Outcome.Failure.class, put(running.api(), "foo", "bar").get(60, TimeUnit.SECONDS));
         assertEquals(EtcdError.STOPPED, failure.error());
         running.system().getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void memberHasStopped_waitsForItsStoreFailAsStopped() throws Exception {
+        var running = start(StorageSettings.DEFAULT);
+        stop(running);
+        for (var wait : List.of(running.api().afterCompaction(), running.api().afterFlush())) {
+            var failure = assertThrows(ExecutionException.class, wait.toCompletableFuture()::get);
+            assertEquals(
+                    EtcdError.STOPPED,
+                    assertInstanceOf(RequestException.class, failure.getCause()).error());
+        }
     }
 
     @Test
