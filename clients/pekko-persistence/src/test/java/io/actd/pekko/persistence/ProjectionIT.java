@@ -105,7 +105,7 @@ class ProjectionIT {
         return Adapter.toClassic(Adapter.spawnAnonymous(system, projection));
     }
 
-    private static void count(ProjectionTransaction transaction, EventEnvelope<String> sale) {
+    static void count(ProjectionTransaction transaction, EventEnvelope<String> sale) {
         var key = "sold/" + sale.event();
         transaction.put(key, Bytes.of(transaction.get(key).map(Bytes::asLong).orElse(0L) + 1));
     }
