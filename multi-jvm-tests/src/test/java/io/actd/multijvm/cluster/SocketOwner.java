@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** Finds the process at the other end of a loopback connection, with the socket table of Linux. */
 final class SocketOwner {
-    private static final List<Path> TABLES = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
+    private static final List<Path> TABLES = List.of(Path.of("/proc/net/tcp6"), Path.of("/proc/net/tcp"));
     private static final int LOCAL = 1;
     private static final int REMOTE = 2;
     private static final int INODE = 9;
@@ -24,17 +24,18 @@ final class SocketOwner {
                 .findFirst());
     }
 
+    /** A table can have thousands of lines. If this is slow, handshakes time out, and their retries make it slower still. */
     private static Optional<String> inode(int localPort, int remotePort) {
+        var local = hex(localPort);
+        var remote = hex(remotePort);
         for (Path table : TABLES) {
-            try {
-                for (String line : Files.readAllLines(table)) {
-                    String[] fields = line.trim().split("\\s+");
-                    if (fields.length > INODE
-                            && fields[LOCAL].endsWith(hex(localPort))
-                            && fields[REMOTE].endsWith(hex(remotePort))) {
-                        return Optional.of(fields[INODE]);
-                    }
-                }
+            try (var lines = Files.lines(table)) {
+                var inode = lines.filter(line -> line.contains(local))
+                        .map(line -> line.trim().split("\\s+"))
+                        .filter(fields -> fields[LOCAL].endsWith(local) && fields[REMOTE].endsWith(remote))
+                        .map(fields -> fields[INODE])
+                        .findFirst();
+                if (inode.isPresent()) return inode;
             } catch (IOException noSuchTable) {
                 continue; // a kernel without IPv6
             }
