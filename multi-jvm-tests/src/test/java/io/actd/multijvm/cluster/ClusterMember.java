@@ -224,6 +224,7 @@ public final class ClusterMember extends ServerProcess {
     /** Flips a bit this many bytes after a key in each blob file that has it. The member must be down, and may not have stored the key yet. */
     public void flipBitInValue(String key, int offset) throws IOException {
         assertFalse(isAlive(), this + " still runs");
+        boolean damaged = false;
         try (var files = Files.walk(config().dataDir())) {
             for (var blob :
                     files.filter(file -> file.toString().endsWith(".blob")).toList()) {
@@ -231,9 +232,10 @@ public final class ClusterMember extends ServerProcess {
                 int position = content.indexOf(key);
                 if (position < 0 || position + offset >= content.length()) continue;
                 WalFile.flip(blob, position + offset, 0);
-                faults.record(Kind.STORE_DAMAGED);
+                damaged = true;
             }
         }
+        if (damaged) faults.record(Kind.STORE_DAMAGED);
     }
 
     /** Restarts the member. It must log where its WAL is corrupt, and become a voter again. */
