@@ -18,6 +18,8 @@ final class Summary {
     static final List<Source> SOURCES = List.of(
             new Source("Idle: memory of a member, MiB", RESULTS, "start-idle", "with an AOT cache", "idle RSS MiB"),
             new Source("Idle: CPU of three members, ms/s", RESULTS, "start-idle-cluster", "idle", "CPU ms/s"),
+            ordinary("CPU per request, µs", Comparison.CPU),
+            ordinary("p99, ms", "p99 ms"),
             new Source(
                     "Kubernetes, first 10 s: CPU per update, µs",
                     RESULTS,
@@ -37,6 +39,11 @@ final class Summary {
             large("slowest Put during a defragment, ms", "defragment"));
 
     private Summary() {}
+
+    private static Source ordinary(String title, String column) {
+        var row = StartBenchmark.ORDINARY_LOAD;
+        return new Source(row + " on three members: " + title, RESULTS, "start-puts", row, column);
+    }
 
     private static Source kubernetes(String title, String row, String column) {
         return new Source("Kubernetes, warm: " + title, RESULTS, "kubernetes-1-steady", row, column);
