@@ -6,7 +6,6 @@ import io.actd.grpc.auth.PasswordHasher;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.gateway.Gateway;
-import io.actd.grpc.gateway.Routes;
 import io.actd.grpc.http.HttpEndpoints;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.rpc.GrpcHandler;
@@ -56,7 +55,7 @@ public final class ApiServer {
         this.processor = processor;
         this.materializer = SystemMaterializer.get(system).materializer();
         var methods = config.extensions().methods();
-        this.classifier = new RequestClassifier(processor, methods, Routes.of(methods));
+        this.classifier = new RequestClassifier(processor, methods);
         this.grpcHandler = new GrpcHandler(processor, methods, materializer, serving);
         var gateway = config.jsonGateway() ? new Gateway(processor, methods, materializer) : null;
         this.httpHandlers = gateway == null
@@ -65,7 +64,7 @@ public final class ApiServer {
                         .map(handler -> handler.apply(processor))
                         .toList();
         this.httpEndpoints = new HttpEndpoints(processor, config, metrics, gateway, httpHandlers, serving);
-        this.statusGate = new StatusGate(methods.all(), Routes.of(methods), httpHandlers);
+        this.statusGate = new StatusGate(methods.all(), methods.byJsonPath(), httpHandlers);
     }
 
     /** Returns the gate for the endpoints of the client ports. */

@@ -8,6 +8,7 @@ import com.google.protobuf.Parser;
 import io.actd.statemachine.operation.Operation;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.io.InputStream;
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
@@ -20,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * @param prototype the default instance of the request
  * @param operation throws {@link io.actd.protocol.RequestException} if the caller's metadata is malformed
  * @param handler serves a stream of requests; null if the method takes a single one
- * @param jsonPath where the JSON gateway serves the method, if etcd does not have it
+ * @param jsonPaths where the JSON gateway serves the method; empty if it does not
  */
 public record RpcMethod<Q extends Message>(
         MethodDescriptor descriptor,
         Q prototype,
         BiFunction<Q, Caller, Operation> operation,
         @Nullable Handler<Q> handler,
-        String jsonPath) {
+        List<String> jsonPaths) {
     /** Serves a bidirectional stream. It passes each request to {@link Call#execute} or {@link Call#authorize}. */
     @FunctionalInterface
     public interface Handler<Q> {
@@ -46,17 +47,17 @@ public record RpcMethod<Q extends Message>(
         var descriptor = ((ProtoMethodDescriptorSupplier) method.getSchemaDescriptor()).getMethodDescriptor();
         var prototype = method.parseRequest(InputStream.nullInputStream());
         var path = "/v3/actd/" + CaseFormat.UPPER_CAMEL.to(CaseFormat.LOWER_HYPHEN, descriptor.getName());
-        return new RpcMethod<>(descriptor, prototype, operation, null, path);
+        return new RpcMethod<>(descriptor, prototype, operation, null, List.of(path));
     }
 
     /** Returns a copy that serves a stream of requests. */
     public RpcMethod<Q> with(Handler<Q> streams) {
-        return new RpcMethod<>(descriptor, prototype, operation, streams, jsonPath);
+        return new RpcMethod<>(descriptor, prototype, operation, streams, jsonPaths);
     }
 
-    /** Returns a copy that the JSON gateway serves at this path. */
-    public RpcMethod<Q> at(String path) {
-        return new RpcMethod<>(descriptor, prototype, operation, handler, path);
+    /** Returns a copy that the JSON gateway serves at these paths instead. */
+    public RpcMethod<Q> at(String... paths) {
+        return new RpcMethod<>(descriptor, prototype, operation, handler, List.of(paths));
     }
 
     /** Returns the path of the method in gRPC, such as {@code /etcdserverpb.KV/Range}. */

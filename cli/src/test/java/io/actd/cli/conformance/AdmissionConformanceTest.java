@@ -20,7 +20,6 @@ import io.actd.extensions.inspection.LeaseList;
 import io.actd.extensions.quota.QuotaList;
 import io.actd.extensions.timetravel.RevisionAt;
 import io.actd.extensions.timetravel.Undo;
-import io.actd.grpc.gateway.Routes;
 import io.actd.persistence.backend.Bucket;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmType;
@@ -118,7 +117,7 @@ class AdmissionConformanceTest {
                         .sorted()
                         .toList());
         var withoutRoute = Case.METHODS.all().stream()
-                .filter(method -> !Routes.of(Case.METHODS).containsValue(method));
+                .filter(method -> !Case.METHODS.byJsonPath().containsValue(method));
         assertEquals(
                 List.of("RangeStream"),
                 withoutRoute.map(method -> method.descriptor().getName()).toList());

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.actd.extensions.plainhttp.PlainApi;
-import io.actd.grpc.gateway.Routes;
 import io.actd.node.flag.FlagValues;
 import io.actd.requests.Caller;
 import io.actd.requests.RpcMethod;
@@ -69,7 +68,7 @@ record Case(RpcMethod<?> method, Variant variant, Operation operation, Transport
                         operation,
                         Transport.GRPC,
                         rpc.getService().getFullName() + "/" + rpc.getName()));
-                Routes.of(METHODS).forEach((path, served) -> {
+                METHODS.byJsonPath().forEach((path, served) -> {
                     if (served != method) return;
                     cases.add(new Case(method, variant, operation, Transport.GATEWAY, "POST " + path));
                     if (rpc.isServerStreaming())

@@ -34,7 +34,7 @@ public final class Gateway {
 
     public Gateway(RequestProcessor processor, RpcMethods methods, Materializer materializer) {
         this.processor = processor;
-        this.routes = Routes.of(methods);
+        this.routes = methods.byJsonPath();
         this.bodies = new RequestBodyReader(processor);
         this.streams = new JsonStreams(processor, bodies, materializer);
     }

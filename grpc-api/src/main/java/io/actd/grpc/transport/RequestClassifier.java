@@ -59,8 +59,7 @@ public final class RequestClassifier {
         this.processor = null;
     }
 
-    /** @param jsonRoutes the methods of the JSON gateway by their paths */
-    public RequestClassifier(RequestProcessor processor, RpcMethods methods, Map<String, RpcMethod<?>> jsonRoutes) {
+    public RequestClassifier(RequestProcessor processor, RpcMethods methods) {
         long maxBytes = processor.settings().limits().maxReceiveBytes();
         this.put = new Route(Priority.NORMAL, maxBytes);
         this.processor = processor;
@@ -68,7 +67,8 @@ public final class RequestClassifier {
             var path = method.grpcPath();
             routes.put(path, route(method, FrameValidator.PREFIX_BYTES + maxBytes, RequestHead.grpcUri(path)));
         }
-        jsonRoutes.forEach((path, method) -> routes.put(path, route(method, maxBytes / 3 * 4, null))); // base64
+        methods.byJsonPath()
+                .forEach((path, method) -> routes.put(path, route(method, maxBytes / 3 * 4, null))); // base64
         for (var path : List.of("/health", "/livez", "/readyz", "/metrics", "/version", "/grpc.health.v1.Health/Check"))
             routes.put(path, new Route(Priority.STATUS, 0));
     }

@@ -59,80 +59,99 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The API of a member: the operation of each method. The core's methods are listed here, and extensions add theirs. */
+/**
+ * The API of a member: the operation of each method, and its paths in the JSON gateway (spec wire.md §1). The core's methods are listed
+ * here, and extensions add theirs.
+ */
 public final class RpcMethods {
     private static final List<RpcMethod<?>> CORE = new ArrayList<>();
 
-    public static final RpcMethod<RangeRequest> RANGE = add(KVGrpc.getRangeMethod(), Range::new);
+    public static final RpcMethod<RangeRequest> RANGE = add(KVGrpc.getRangeMethod(), Range::new, "/v3/kv/range");
     public static final RpcMethod<RangeRequest> RANGE_STREAM = add(KVGrpc.getRangeStreamMethod(), RangeStream::new);
-    public static final RpcMethod<PutRequest> PUT = add(RpcMethod.forCaller(KVGrpc.getPutMethod(), RpcMethods::put));
+    public static final RpcMethod<PutRequest> PUT =
+            add(RpcMethod.forCaller(KVGrpc.getPutMethod(), RpcMethods::put), "/v3/kv/put");
     public static final RpcMethod<DeleteRangeRequest> DELETE_RANGE =
-            add(KVGrpc.getDeleteRangeMethod(), DeleteRange::new);
-    public static final RpcMethod<TxnRequest> TXN = add(RpcMethod.forCaller(KVGrpc.getTxnMethod(), RpcMethods::txn));
+            add(KVGrpc.getDeleteRangeMethod(), DeleteRange::new, "/v3/kv/deleterange");
+    public static final RpcMethod<TxnRequest> TXN =
+            add(RpcMethod.forCaller(KVGrpc.getTxnMethod(), RpcMethods::txn), "/v3/kv/txn");
     public static final RpcMethod<WatchRequest> WATCH =
-            add(RpcMethod.of(WatchGrpc.getWatchMethod(), WatchKeys::new).with(WatchKeys::serve));
+            add(RpcMethod.of(WatchGrpc.getWatchMethod(), WatchKeys::new).with(WatchKeys::serve), "/v3/watch");
     public static final RpcMethod<AuthenticateRequest> AUTHENTICATE =
-            add(AuthGrpc.getAuthenticateMethod(), Authenticate::new);
+            add(AuthGrpc.getAuthenticateMethod(), Authenticate::new, "/v3/auth/authenticate");
 
     static {
-        add(KVGrpc.getCompactMethod(), PhysicalCompact::of);
+        add(KVGrpc.getCompactMethod(), PhysicalCompact::of, "/v3/kv/compaction");
 
-        add(LeaseGrpc.getLeaseGrantMethod(), LeaseGrant::new);
-        add(LeaseGrpc.getLeaseRevokeMethod(), LeaseRevoke::new);
-        add(RpcMethod.of(LeaseGrpc.getLeaseKeepAliveMethod(), LeaseKeepAlive::new)
-                .with(LeaseKeepAlive::serve));
-        add(LeaseGrpc.getLeaseTimeToLiveMethod(), LeaseQuery.TimeToLive::new);
-        add(LeaseGrpc.getLeaseLeasesMethod(), LeaseQuery.Leases::new);
+        add(LeaseGrpc.getLeaseGrantMethod(), LeaseGrant::new, "/v3/lease/grant");
+        add(LeaseGrpc.getLeaseRevokeMethod(), LeaseRevoke::new, "/v3/lease/revoke", "/v3/kv/lease/revoke");
+        add(
+                RpcMethod.of(LeaseGrpc.getLeaseKeepAliveMethod(), LeaseKeepAlive::new)
+                        .with(LeaseKeepAlive::serve),
+                "/v3/lease/keepalive");
+        add(
+                LeaseGrpc.getLeaseTimeToLiveMethod(),
+                LeaseQuery.TimeToLive::new,
+                "/v3/lease/timetolive",
+                "/v3/kv/lease/timetolive");
+        add(LeaseGrpc.getLeaseLeasesMethod(), LeaseQuery.Leases::new, "/v3/lease/leases", "/v3/kv/lease/leases");
 
-        add(ClusterGrpc.getMemberAddMethod(), ClusterChange.Add::new);
-        add(ClusterGrpc.getMemberRemoveMethod(), ClusterChange.Remove::new);
-        add(ClusterGrpc.getMemberUpdateMethod(), ClusterChange.Update::new);
-        add(ClusterGrpc.getMemberPromoteMethod(), ClusterChange.Promote::new);
-        add(ClusterGrpc.getMemberListMethod(), MemberList::new);
+        add(ClusterGrpc.getMemberAddMethod(), ClusterChange.Add::new, "/v3/cluster/member/add");
+        add(ClusterGrpc.getMemberRemoveMethod(), ClusterChange.Remove::new, "/v3/cluster/member/remove");
+        add(ClusterGrpc.getMemberUpdateMethod(), ClusterChange.Update::new, "/v3/cluster/member/update");
+        add(ClusterGrpc.getMemberPromoteMethod(), ClusterChange.Promote::new, "/v3/cluster/member/promote");
+        add(ClusterGrpc.getMemberListMethod(), MemberList::new, "/v3/cluster/member/list");
 
-        add(MaintenanceGrpc.getAlarmMethod(), RpcMethods::alarm);
-        add(RpcMethod.forCaller(MaintenanceGrpc.getStatusMethod(), RpcMethods::status));
-        add(MaintenanceGrpc.getDefragmentMethod(), StoreScan.Defragment::new);
-        add(MaintenanceGrpc.getHashMethod(), StoreScan.Hash::new);
-        add(MaintenanceGrpc.getHashKVMethod(), StoreScan.HashKv::new);
-        add(MaintenanceGrpc.getSnapshotMethod(), SnapshotDownload::new);
-        add(MaintenanceGrpc.getMoveLeaderMethod(), ClusterChange.MoveLeader::new);
-        add(MaintenanceGrpc.getDowngradeMethod(), Downgrade::new);
+        add(MaintenanceGrpc.getAlarmMethod(), RpcMethods::alarm, "/v3/maintenance/alarm");
+        add(RpcMethod.forCaller(MaintenanceGrpc.getStatusMethod(), RpcMethods::status), "/v3/maintenance/status");
+        add(MaintenanceGrpc.getDefragmentMethod(), StoreScan.Defragment::new, "/v3/maintenance/defragment");
+        add(MaintenanceGrpc.getHashMethod(), StoreScan.Hash::new, "/v3/maintenance/hash");
+        add(MaintenanceGrpc.getHashKVMethod(), StoreScan.HashKv::new, "/v3/maintenance/hashkv");
+        add(MaintenanceGrpc.getSnapshotMethod(), SnapshotDownload::new, "/v3/maintenance/snapshot");
+        add(
+                MaintenanceGrpc.getMoveLeaderMethod(),
+                ClusterChange.MoveLeader::new,
+                "/v3/maintenance/transfer-leadership");
+        add(MaintenanceGrpc.getDowngradeMethod(), Downgrade::new, "/v3/maintenance/downgrade");
 
-        add(AuthGrpc.getAuthEnableMethod(), AuthCommand.Enable::new);
-        add(AuthGrpc.getAuthDisableMethod(), AuthCommand.Disable::new);
-        add(AuthGrpc.getAuthStatusMethod(), AuthQuery.Status::new);
-        add(AuthGrpc.getUserAddMethod(), HashPassword::userAdd);
-        add(AuthGrpc.getUserGetMethod(), AuthQuery.UserGet::new);
-        add(AuthGrpc.getUserListMethod(), AuthQuery.UserList::new);
-        add(AuthGrpc.getUserDeleteMethod(), UserCommands.Delete::new);
-        add(AuthGrpc.getUserChangePasswordMethod(), HashPassword::changePassword);
-        add(AuthGrpc.getUserGrantRoleMethod(), UserCommands.GrantRole::new);
-        add(AuthGrpc.getUserRevokeRoleMethod(), UserCommands.RevokeRole::new);
-        add(AuthGrpc.getRoleAddMethod(), RoleCommands.Add::new);
-        add(AuthGrpc.getRoleGetMethod(), AuthQuery.RoleGet::new);
-        add(AuthGrpc.getRoleListMethod(), AuthQuery.RoleList::new);
-        add(AuthGrpc.getRoleDeleteMethod(), RoleCommands.Delete::new);
-        add(AuthGrpc.getRoleGrantPermissionMethod(), RoleCommands.GrantPermission::new);
-        add(AuthGrpc.getRoleRevokePermissionMethod(), RoleCommands.RevokePermission::new);
+        add(AuthGrpc.getAuthEnableMethod(), AuthCommand.Enable::new, "/v3/auth/enable");
+        add(AuthGrpc.getAuthDisableMethod(), AuthCommand.Disable::new, "/v3/auth/disable");
+        add(AuthGrpc.getAuthStatusMethod(), AuthQuery.Status::new, "/v3/auth/status");
+        add(AuthGrpc.getUserAddMethod(), HashPassword::userAdd, "/v3/auth/user/add");
+        add(AuthGrpc.getUserGetMethod(), AuthQuery.UserGet::new, "/v3/auth/user/get");
+        add(AuthGrpc.getUserListMethod(), AuthQuery.UserList::new, "/v3/auth/user/list");
+        add(AuthGrpc.getUserDeleteMethod(), UserCommands.Delete::new, "/v3/auth/user/delete");
+        add(AuthGrpc.getUserChangePasswordMethod(), HashPassword::changePassword, "/v3/auth/user/changepw");
+        add(AuthGrpc.getUserGrantRoleMethod(), UserCommands.GrantRole::new, "/v3/auth/user/grant");
+        add(AuthGrpc.getUserRevokeRoleMethod(), UserCommands.RevokeRole::new, "/v3/auth/user/revoke");
+        add(AuthGrpc.getRoleAddMethod(), RoleCommands.Add::new, "/v3/auth/role/add");
+        add(AuthGrpc.getRoleGetMethod(), AuthQuery.RoleGet::new, "/v3/auth/role/get");
+        add(AuthGrpc.getRoleListMethod(), AuthQuery.RoleList::new, "/v3/auth/role/list");
+        add(AuthGrpc.getRoleDeleteMethod(), RoleCommands.Delete::new, "/v3/auth/role/delete");
+        add(AuthGrpc.getRoleGrantPermissionMethod(), RoleCommands.GrantPermission::new, "/v3/auth/role/grant");
+        add(AuthGrpc.getRoleRevokePermissionMethod(), RoleCommands.RevokePermission::new, "/v3/auth/role/revoke");
 
-        add(LockGrpc.getLockMethod(), QueueChange.Lock::new);
-        add(LockGrpc.getUnlockMethod(), QueueChange.Unlock::new);
-        add(ElectionGrpc.getCampaignMethod(), QueueChange.Campaign::new);
-        add(ElectionGrpc.getProclaimMethod(), QueueChange.Proclaim::new);
-        add(ElectionGrpc.getResignMethod(), QueueChange.Resign::new);
-        add(ElectionGrpc.getLeaderMethod(), request -> new ElectionLeader(request, true));
-        add(ElectionGrpc.getObserveMethod(), Observe::new);
+        add(LockGrpc.getLockMethod(), QueueChange.Lock::new, "/v3/lock/lock");
+        add(LockGrpc.getUnlockMethod(), QueueChange.Unlock::new, "/v3/lock/unlock");
+        add(ElectionGrpc.getCampaignMethod(), QueueChange.Campaign::new, "/v3/election/campaign");
+        add(ElectionGrpc.getProclaimMethod(), QueueChange.Proclaim::new, "/v3/election/proclaim");
+        add(ElectionGrpc.getResignMethod(), QueueChange.Resign::new, "/v3/election/resign");
+        add(ElectionGrpc.getLeaderMethod(), request -> new ElectionLeader(request, true), "/v3/election/leader");
+        add(ElectionGrpc.getObserveMethod(), Observe::new, "/v3/election/observe");
 
-        add(ExtensionGrpc.getTransferLeadershipMethod(), ClusterChange.TransferLeadership::new);
+        add(
+                ExtensionGrpc.getTransferLeadershipMethod(),
+                ClusterChange.TransferLeadership::new,
+                "/v3/actd/transfer-leadership");
     }
 
     /** The methods by their names, by the full names of their services. */
     private final Map<String, Map<String, RpcMethod<?>>> services = new LinkedHashMap<>();
 
+    private final Map<String, RpcMethod<?>> byJsonPath = new LinkedHashMap<>();
+
     private RpcMethods() {}
 
-    /** Returns the methods of the core together with those of the extensions, which may replace methods of the core. */
+    /** Returns the methods of the core together with those of the extensions, which may replace core methods at their paths. */
     public static RpcMethods with(List<RpcMethod<?>> ofExtensions) {
         var methods = new RpcMethods();
         for (var method : Iterables.concat(CORE, ofExtensions)) {
@@ -142,6 +161,8 @@ public final class RpcMethods {
             var replaced = service.put(name.getName(), method);
             if (replaced != null && !CORE.contains(replaced))
                 throw new IllegalArgumentException(name.getFullName() + " is served twice");
+            var paths = replaced == null ? method.jsonPaths() : replaced.jsonPaths();
+            for (var path : paths) methods.byJsonPath.put(path, method);
         }
         return methods;
     }
@@ -156,6 +177,11 @@ public final class RpcMethods {
     /** Returns the methods of a service, such as {@code etcdserverpb.KV}, by name; empty if there is no such service. */
     public Map<String, RpcMethod<?>> of(String service) {
         return Collections.unmodifiableMap(services.getOrDefault(service, Map.of()));
+    }
+
+    /** Returns the methods of the JSON gateway by their paths, such as {@code /v3/kv/range}. */
+    public Map<String, RpcMethod<?>> byJsonPath() {
+        return Collections.unmodifiableMap(byJsonPath);
     }
 
     private static Operation put(PutRequest request, Caller caller) {
@@ -177,12 +203,13 @@ public final class RpcMethods {
     }
 
     private static <Q extends Message> RpcMethod<Q> add(
-            MethodDescriptor<Q, ?> method, Function<Q, Operation> operation) {
-        return add(RpcMethod.of(method, operation));
+            MethodDescriptor<Q, ?> method, Function<Q, Operation> operation, String... jsonPaths) {
+        return add(RpcMethod.of(method, operation), jsonPaths);
     }
 
-    private static <Q extends Message> RpcMethod<Q> add(RpcMethod<Q> method) {
-        CORE.add(method);
-        return method;
+    private static <Q extends Message> RpcMethod<Q> add(RpcMethod<Q> method, String... jsonPaths) {
+        var served = method.at(jsonPaths);
+        CORE.add(served);
+        return served;
     }
 }
