@@ -15,7 +15,6 @@ import io.actd.grpc.transport.RequestClassifier;
 import io.actd.grpc.transport.StatusGate;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.RequestProcessor;
-import io.actd.requests.RequestSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -99,15 +98,9 @@ public final class ApiServer {
     /** Creates the request processor of a member that has opened its store. */
     public static RequestProcessor processor(
             ActorSystem<?> system, MemberApi member, ApiConfig config, ApiMetrics metrics) {
-        var settings = new RequestSettings(
-                config.serverVersion(),
-                config.electionTimeout(),
-                config.requests(),
-                config.learnerReads(),
-                config.auth(),
-                new PasswordHasher(config.auth().bcryptCost(), system));
-        return new RequestProcessor(
-                system, member, settings, metrics, config.extensions().callListeners());
+        var passwords = new PasswordHasher(config.requests().auth().bcryptCost(), system);
+        var listeners = config.extensions().callListeners();
+        return new RequestProcessor(system, member, config.requests(), passwords, metrics, listeners);
     }
 
     /** Lets the handlers of extensions log where they are served, once the ports with these URLs are open. */

@@ -6,6 +6,7 @@ import io.actd.grpc.config.ApiConfig.HttpAccess;
 import io.actd.grpc.config.ApiConfig.KeepAlive;
 import io.actd.grpc.config.ApiExtensions;
 import io.actd.requests.AuthConfig;
+import io.actd.requests.RequestSettings;
 import io.actd.statemachine.operation.RequestLimits;
 import java.time.Duration;
 import java.util.Set;
@@ -27,14 +28,10 @@ public final class TestApiConfig {
 
     public ApiConfig build(String serverVersion) {
         return new ApiConfig(
-                serverVersion,
-                electionTimeout,
-                requests,
+                new RequestSettings(serverVersion, electionTimeout, requests, /* learnerReads= */ false, auth),
                 connections,
                 httpAccess,
                 jsonGateway,
-                /* learnerReads= */ false,
-                auth,
                 extensions);
     }
 }

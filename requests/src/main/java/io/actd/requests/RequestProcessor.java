@@ -38,6 +38,7 @@ public final class RequestProcessor {
     private final Authenticator authenticator;
     private final Map<Shared<?>, Object> shared = new ConcurrentHashMap<>();
     private final RequestSettings settings;
+    private final Passwords passwords;
     private final RequestMetrics metrics;
     private final List<CallListener> listeners;
     private final ClientMemory memory;
@@ -58,11 +59,13 @@ public final class RequestProcessor {
             ActorSystem<?> system,
             MemberApi member,
             RequestSettings settings,
+            Passwords passwords,
             RequestMetrics metrics,
             List<CallListener> listeners) {
         this.system = system;
         this.member = member;
         this.settings = settings;
+        this.passwords = passwords;
         this.metrics = metrics;
         this.listeners = List.copyOf(listeners);
         this.memory = ClientMemory.of(member.memory());
@@ -231,6 +234,10 @@ public final class RequestProcessor {
 
     public RequestSettings settings() {
         return settings;
+    }
+
+    public Passwords passwords() {
+        return passwords;
     }
 
     /** Returns where to report a client that exceeds a limit. */

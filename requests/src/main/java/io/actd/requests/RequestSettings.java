@@ -11,9 +11,4 @@ import java.time.Duration;
  * @param learnerReads whether a learner also serves linearizable ranges, unlike in etcd (spec M-14)
  */
 public record RequestSettings(
-        String serverVersion,
-        Duration electionTimeout,
-        RequestLimits limits,
-        boolean learnerReads,
-        AuthConfig auth,
-        Passwords passwords) {}
+        String serverVersion, Duration electionTimeout, RequestLimits limits, boolean learnerReads, AuthConfig auth) {}

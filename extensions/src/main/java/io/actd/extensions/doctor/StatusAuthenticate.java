@@ -33,8 +33,8 @@ public record StatusAuthenticate(StatusAuthenticateRequest request) implements L
                     var provider = settings.auth().tokens();
                     EtcdError.AUTH_FAILED.throwIf(provider instanceof TokenProvider.None);
                     EtcdError.VERIFY_ONLY_KEY.throwIf(provider instanceof TokenProvider.Jwt jwt && !jwt.canIssue());
-                    var token =
-                            TokenProvider.STATUS_PREFIX + settings.passwords().newToken();
+                    var token = TokenProvider.STATUS_PREFIX
+                            + call.processor().passwords().newToken();
                     var user = request.getName();
                     // All tokens of a user share the name in its record, as the size of the table assumes.
                     state.tokens()

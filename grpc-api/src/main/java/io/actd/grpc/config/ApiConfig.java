@@ -1,27 +1,19 @@
 package io.actd.grpc.config;
 
-import io.actd.requests.AuthConfig;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.requests.RequestSettings;
 import java.time.Duration;
 import java.util.Set;
 
 /**
  * Settings of the API layer. There are no defaults here.
  *
- * @param serverVersion the etcd version that the member reports, e.g. {@code 3.6.0} (spec MT-9)
- * @param electionTimeout the interval of the leader checks behind {@code hasleader} (spec W-29)
  * @param jsonGateway whether the API is also served as JSON (spec wire.md §8)
- * @param learnerReads whether a learner also serves linearizable ranges, unlike in etcd (spec M-14)
  */
 public record ApiConfig(
-        String serverVersion,
-        Duration electionTimeout,
-        RequestLimits requests,
+        RequestSettings requests,
         ConnectionLimits connections,
         HttpAccess httpAccess,
         boolean jsonGateway,
-        boolean learnerReads,
-        AuthConfig auth,
         ApiExtensions extensions) {
     /** The maximum number of concurrent calls on one connection. */
     public static final int MAX_STREAMS = 16_384;

@@ -40,7 +40,6 @@ public final class HttpEndpoints {
             "CommonName of client sending a request against gateway will be ignored and not used as expected\n";
 
     private final RequestProcessor processor;
-    private final ApiConfig config;
     private final AccessRules access;
     private final @Nullable Gateway gateway;
     private final List<HttpHandler> handlers;
@@ -62,7 +61,6 @@ public final class HttpEndpoints {
         this.gateway = gateway;
         this.handlers = handlers;
         this.processor = processor;
-        this.config = config;
         this.access = new AccessRules(
                 config.httpAccess().corsOrigins(), config.httpAccess().hostWhitelist());
         this.routes = route(metrics, serving).handler(processor.system());
@@ -80,7 +78,7 @@ public final class HttpEndpoints {
     }
 
     private Route gatewayPages(Gateway described) {
-        var openApi = HttpResponses.json(described.openApi(config.serverVersion()));
+        var openApi = HttpResponses.json(described.openApi(processor.settings().serverVersion()));
         return path("openapi.json", () -> onlyGet(() -> complete(openApi)));
     }
 
@@ -115,7 +113,7 @@ public final class HttpEndpoints {
      */
     private boolean usesCommonNameOnGateway(HttpRequest request) {
         if (gateway == null
-                || !config.auth().clientCertAuth()
+                || !processor.settings().auth().clientCertAuth()
                 || !processor.info().authEnabled()) return false;
         var handler = handlerOf(request, RequestTarget.raw(request));
         return (handler != null
@@ -155,7 +153,7 @@ public final class HttpEndpoints {
     private HttpResponse version() {
         var cluster = processor.info().clusterVersion();
         var storage = processor.info().storageVersion();
-        return HttpResponses.json("{\"etcdserver\":\"" + config.serverVersion()
+        return HttpResponses.json("{\"etcdserver\":\"" + processor.settings().serverVersion()
                 + "\",\"etcdcluster\":\"" + (cluster == null ? "not_decided" : cluster)
                 + "\",\"storage\":\"" + (storage == null ? "unknown" : storage) + "\"}");
     }

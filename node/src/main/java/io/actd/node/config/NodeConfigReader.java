@@ -21,6 +21,7 @@ import io.actd.protocol.GoDuration;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import io.actd.requests.AuthConfig;
+import io.actd.requests.RequestSettings;
 import io.actd.statemachine.operation.RequestLimits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -128,10 +129,11 @@ record NodeConfigReader(FlagValues flags) {
     }
 
     ApiConfig api(MemberConfig member, AuthConfig auth, ApiExtensions extensions) {
+        var limits =
+                new RequestLimits(member.maxRequestBytes(), clamp(flags.number("max-txn-ops")), member.quotaBytes());
+        boolean learnerReads = flags.bool("learner-linearizable-reads");
         return new ApiConfig(
-                ServerVersion.ETCD,
-                member.electionTimeout(),
-                new RequestLimits(member.maxRequestBytes(), clamp(flags.number("max-txn-ops")), member.quotaBytes()),
+                new RequestSettings(ServerVersion.ETCD, member.electionTimeout(), limits, learnerReads, auth),
                 new ApiConfig.ConnectionLimits(
                         clamp(flags.number("max-concurrent-streams")),
                         clamp(flags.number("max-connections-per-address")),
@@ -139,8 +141,6 @@ record NodeConfigReader(FlagValues flags) {
                                 flags.duration("grpc-keepalive-interval"), flags.duration("grpc-keepalive-timeout"))),
                 new ApiConfig.HttpAccess(Set.copyOf(flags.list("cors")), Set.copyOf(flags.list("host-whitelist"))),
                 /* jsonGateway= */ flags.bool("enable-grpc-gateway"),
-                /* learnerReads= */ flags.bool("learner-linearizable-reads"),
-                auth,
                 extensions);
     }
 

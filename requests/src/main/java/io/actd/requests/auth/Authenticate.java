@@ -43,7 +43,7 @@ public record Authenticate(AuthenticateRequest request, int attempt) implements 
         return Login.checkPassword(request.getName(), request.getPassword(), auth, call)
                 .thenCompose(checked -> switch (config.tokens()) {
                     case TokenProvider.Simple simple ->
-                        replicate(call.processor().settings().passwords().newToken(), auth, call);
+                        replicate(call.processor().passwords().newToken(), auth, call);
                     case TokenProvider.Jwt jwt -> sign(jwt, auth, call);
                     case TokenProvider.None none -> throw new RequestException(EtcdError.AUTH_FAILED);
                 });

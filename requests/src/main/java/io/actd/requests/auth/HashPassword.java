@@ -81,7 +81,7 @@ public record HashPassword(
             return call.execute(delegate(), Message.class);
         }
         EtcdError.PASSWORD_TOO_LONG.throwIf(Utf8.encodedLength(password) > MAX_PASSWORD_BYTES);
-        return call.processor().settings().passwords().hash(password, call).thenCompose(hash -> {
+        return call.processor().passwords().hash(password, call).thenCompose(hash -> {
             var encoded = Base64.getEncoder().encodeToString(hash.getBytes(StandardCharsets.US_ASCII));
             return call.execute(withHash.apply(encoded), Message.class);
         });

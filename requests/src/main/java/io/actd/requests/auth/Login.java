@@ -32,7 +32,6 @@ public interface Login extends Procedure {
         if (user == null) throw new RequestException(EtcdError.AUTH_FAILED);
         EtcdError.NO_PASSWORD_USER.throwIf(user.getOptions().getNoPassword());
         return call.processor()
-                .settings()
                 .passwords()
                 .matches(password, user.getPassword().toStringUtf8(), call)
                 .thenAccept(matches -> EtcdError.AUTH_FAILED.throwIf(!matches));

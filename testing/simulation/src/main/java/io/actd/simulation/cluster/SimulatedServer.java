@@ -55,12 +55,12 @@ public final class SimulatedServer {
         this.process = process;
         this.methods = extensions.methods();
         this.materializer = materializer;
-        var settings = new RequestSettings(
-                "simulated", electionTimeout, LIMITS, true, AuthConfig.DEFAULTS, new PlainPasswords());
+        var settings = new RequestSettings("simulated", electionTimeout, LIMITS, true, AuthConfig.DEFAULTS);
         this.processor = new RequestProcessor(
                 Adapter.toTyped(materializer.system()),
                 member,
                 settings,
+                new PlainPasswords(),
                 new RequestMetrics() {},
                 extensions.callListeners());
     }
