@@ -44,15 +44,10 @@ public final class ApiServer {
      *
      * @param serving whether all client ports accept connections; health checks fail while it is false
      */
-    public ApiServer(
-            ActorSystem<?> system,
-            RequestProcessor processor,
-            ApiConfig config,
-            ApiMetrics metrics,
-            BooleanSupplier serving) {
+    public ApiServer(RequestProcessor processor, ApiConfig config, ApiMetrics metrics, BooleanSupplier serving) {
         this.config = config;
         this.processor = processor;
-        this.materializer = SystemMaterializer.get(system).materializer();
+        this.materializer = SystemMaterializer.get(processor.system()).materializer();
         var methods = config.extensions().methods();
         this.classifier = new RequestClassifier(processor, methods);
         this.grpcHandler = new GrpcHandler(processor, methods, materializer, serving);

@@ -260,7 +260,7 @@ public final class TestServer implements AutoCloseable {
         var member = options.view.apply(ready.get(60, TimeUnit.SECONDS));
         var serving = new AtomicBoolean(true);
         var processor = ApiServer.processor(system, member, config, options.metrics);
-        var api = new ApiServer(system, processor, config, options.metrics, serving::get);
+        var api = new ApiServer(processor, config, options.metrics, serving::get);
         var server = api.bind(
                 new ListenEndpoint(
                         new InetSocketAddress("127.0.0.1", 0),

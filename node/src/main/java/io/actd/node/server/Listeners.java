@@ -107,7 +107,6 @@ final class Listeners {
     /** Opens the ports of Pekko Management, if any.  */
     void openManagement(PekkoCluster cluster) throws StartupException {
         for (var url : config.urls().management()) {
-
             var server = Http.get(system).newServerAt(url.host(), url.portNumber());
             try {
                 var binding = server.bind(ManagementRoutes.of(system, cluster))
@@ -149,7 +148,7 @@ final class Listeners {
     }
 
     ApiServer prepareClients(RequestProcessor processor) {
-        return new ApiServer(system, processor, apiConfig, metrics.api(), this::isServing);
+        return new ApiServer(processor, apiConfig, metrics.api(), this::isServing);
     }
 
     /** Opens the client ports, but only for the status of the cluster. */
