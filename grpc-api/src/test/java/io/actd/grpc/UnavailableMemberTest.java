@@ -5,6 +5,7 @@ import static io.actd.grpc.TestServer.errorOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Empty;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
@@ -47,11 +48,11 @@ class UnavailableMemberTest {
         final Map<String, Integer> handled = new ConcurrentHashMap<>();
 
         @Override
-        public Rpc rpc(String service, String method, RpcType kind) {
+        public Rpc rpc(MethodDescriptor method) {
             return new Rpc() {
                 @Override
                 public void recordHandled(int code, long startNanos) {
-                    handled.merge(method + " " + code, 1, Integer::sum);
+                    handled.merge(method.getName() + " " + code, 1, Integer::sum);
                 }
             };
         }

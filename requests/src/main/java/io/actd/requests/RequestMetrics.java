@@ -1,30 +1,11 @@
 package io.actd.requests;
 
-import com.google.common.base.Ascii;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.actd.statemachine.operation.Operation.Priority;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the measurements of requests (spec operations.md §8). Thread-safe and cheap. */
 public interface RequestMetrics {
-    /** Kinds of calls as {@code grpc_type} names them. */
-    enum RpcType {
-        UNARY,
-        SERVER_STREAM,
-        CLIENT_STREAM,
-        BIDI_STREAM;
-
-        static RpcType of(MethodDescriptor method) {
-            if (method.isClientStreaming()) return method.isServerStreaming() ? BIDI_STREAM : CLIENT_STREAM;
-            return method.isServerStreaming() ? SERVER_STREAM : UNARY;
-        }
-
-        /** Returns the value of the {@code grpc_type} label. */
-        public String label() {
-            return Ascii.toLowerCase(name());
-        }
-    }
-
     /** Counters of one method, resolved once so that a call costs no look-up. */
     interface Rpc {
         Rpc NONE = new Rpc() {};
@@ -74,7 +55,7 @@ public interface RequestMetrics {
     }
 
     /** Returns the counters of a method. Called once per method at startup (spec OP-80). */
-    default Rpc rpc(String service, String method, RpcType kind) {
+    default Rpc rpc(MethodDescriptor method) {
         return Rpc.NONE;
     }
 

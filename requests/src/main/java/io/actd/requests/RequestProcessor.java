@@ -197,14 +197,7 @@ public final class RequestProcessor {
     /** Returns the counters of a method. Calling it at startup makes them appear before the first call (spec OP-80). */
     public RequestMetrics.Rpc counters(MethodDescriptor method) {
         var known = counters.get(method);
-        return known != null
-                ? known
-                : counters.computeIfAbsent(
-                        method,
-                        absent -> metrics.rpc(
-                                method.getService().getFullName(),
-                                method.getName(),
-                                RequestMetrics.RpcType.of(method)));
+        return known != null ? known : counters.computeIfAbsent(method, metrics::rpc);
     }
 
     /** Returns whose share a caller uses. */

@@ -2,6 +2,7 @@ package io.actd.node.metrics;
 
 import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.metrics.HistogramBuckets;
 import io.actd.grpc.metrics.MetricFamily;
@@ -135,8 +136,13 @@ final class ApiMeters implements ApiMetrics {
     }
 
     @Override
-    public Rpc rpc(String service, String method, RpcType kind) {
-        return new MethodMeter(service, method, kind);
+    public Rpc rpc(MethodDescriptor method) {
+        return new MethodMeter(method.getService().getFullName(), method.getName(), grpcType(method));
+    }
+
+    private static String grpcType(MethodDescriptor method) {
+        if (method.isClientStreaming()) return method.isServerStreaming() ? "bidi_stream" : "client_stream";
+        return method.isServerStreaming() ? "server_stream" : "unary";
     }
 
     @Override
@@ -208,12 +214,12 @@ final class ApiMeters implements ApiMetrics {
         private final @Nullable DistributionDataPoint successTimes;
         private final @Nullable DistributionDataPoint failureTimes;
 
-        MethodMeter(String service, String method, RpcType kind) {
-            String[] labels = {kind.label(), service, method};
+        MethodMeter(String service, String method, String type) {
+            String[] labels = {type, service, method};
             var request = REQUESTS.get(method);
-            this.unaryName = kind == RpcType.UNARY ? "/" + service + "/" + method : "";
+            this.unaryName = type.equals("unary") ? "/" + service + "/" + method : "";
             this.startedCount = started.with(labels);
-            for (var code : GrpcStatus.NAMES) byCode.add(handled.with(kind.label(), service, method, code));
+            for (var code : GrpcStatus.NAMES) byCode.add(handled.with(type, service, method, code));
             this.received = messagesReceived.with(labels);
             this.sent = messagesSent.with(labels);
             this.times = handlingTimes == null ? null : handlingTimes.with(labels);

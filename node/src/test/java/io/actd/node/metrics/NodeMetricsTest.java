@@ -12,7 +12,7 @@ import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.log.LogSettings;
 import io.actd.node.log.Logging;
-import io.actd.requests.RequestMetrics.RpcType;
+import io.actd.requests.service.RpcMethods;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ class NodeMetricsTest {
     @Test // OP-80
     void registeredMethod_exportsEveryStatusCode() throws Exception {
         var metrics = metrics();
-        metrics.api().rpc("etcdserverpb.Watch", "Watch", RpcType.BIDI_STREAM);
+        metrics.api().rpc(RpcMethods.WATCH.descriptor());
         var handled = text(metrics)
                 .lines()
                 .filter(l -> l.startsWith("grpc_server_handled_total{"))
@@ -91,7 +91,7 @@ class NodeMetricsTest {
     @Test // OP-82
     void completedCall_isCountedOnce() throws Exception {
         var metrics = metrics("--metrics=extensive");
-        var rpc = metrics.api().rpc("etcdserverpb.KV", "Put", RpcType.UNARY);
+        var rpc = metrics.api().rpc(RpcMethods.PUT.descriptor());
         rpc.recordHandled(1, rpc.recordStarted());
         var labels = "grpc_method=\"Put\",grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"";
         var text = text(metrics);
@@ -177,8 +177,8 @@ class NodeMetricsTest {
     @Test // OP-91, OP-95, OP-105
     void slowOperations_areLogged() throws Exception {
         var metrics = metrics("--warning-apply-duration=10ms", "--warning-unary-request-duration=1h");
-        var put = metrics.api().rpc("etcdserverpb.KV", "Put", RpcType.UNARY);
-        var watch = metrics.api().rpc("etcdserverpb.Watch", "Watch", RpcType.BIDI_STREAM);
+        var put = metrics.api().rpc(RpcMethods.PUT.descriptor());
+        var watch = metrics.api().rpc(RpcMethods.WATCH.descriptor());
         long twoHoursAgo = System.nanoTime() - Duration.ofHours(2).toNanos();
         var lines = warnings(() -> {
             metrics.member().applied("Txn", true, 11_000_000);
