@@ -75,6 +75,7 @@ public record NodeConfig(
      *
      * @param slowApply applying a command is logged if it takes longer
      * @param slowUnaryRequest a unary call is logged if it takes longer from arrival to response
+     * @param extensiveMetrics whether to record handling times for every method
      */
     public record Observability(Duration slowApply, Duration slowUnaryRequest, boolean extensiveMetrics) {}
 

@@ -7,6 +7,7 @@ import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.metrics.HistogramBuckets;
 import io.actd.grpc.metrics.MetricFamily;
 import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.node.config.NodeConfig.Observability;
 import io.actd.node.tracing.Tracing;
 import io.actd.protocol.api.Rpc;
 import io.actd.requests.GrpcStatus;
@@ -67,20 +68,11 @@ final class ApiMeters implements ApiMetrics {
     private final Map<Priority, DistributionDataPoint> queueTimes = new EnumMap<>(Priority.class);
     private final Map<Priority, CounterDataPoint> rejections = new EnumMap<>(Priority.class);
 
-    /**
-     * @param extensive whether to record handling times for every method
-     * @param slowUnary unary calls that take longer are logged (spec OP-91)
-     * @param tracing null if tracing is disabled
-     */
-    ApiMeters(
-            MetricRegistry registry,
-            DefragMeters defrags,
-            boolean extensive,
-            Duration slowUnary,
-            @Nullable Tracing tracing) {
+    /** @param tracing null if tracing is disabled */
+    ApiMeters(MetricRegistry registry, DefragMeters defrags, Observability settings, @Nullable Tracing tracing) {
         this.defrags = defrags;
         this.tracing = tracing;
-        this.slowUnary = slowUnary;
+        this.slowUnary = settings.slowUnaryRequest();
         this.registry = registry;
         started = registry.counters("grpc_server_started_total", "RPCs started.", METHOD);
         handled = registry.counters(
@@ -93,7 +85,7 @@ final class ApiMeters implements ApiMetrics {
         messagesReceived =
                 registry.counters("grpc_server_msg_received_total", "gRPC messages received from clients.", METHOD);
         messagesSent = registry.counters("grpc_server_msg_sent_total", "gRPC messages sent to clients.", METHOD);
-        handlingTimes = extensive
+        handlingTimes = settings.extensiveMetrics()
                 ? registry.histograms(
                         "grpc_server_handling_seconds", "Latency of RPCs.", HistogramBuckets.HANDLING, METHOD)
                 : null;

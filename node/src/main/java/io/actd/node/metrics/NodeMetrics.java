@@ -29,7 +29,6 @@ public record NodeMetrics(
         PeerMetrics peers,
         ApiMetrics api,
         @Nullable Tracing tracing) {
-
     /** Registers all metrics, and starts the span exporter if tracing is enabled. */
     public static NodeMetrics create(NodeConfig config) {
         var registry = new MetricRegistry();
@@ -37,12 +36,7 @@ public record NodeMetrics(
         var tracing = config.flags().bool("enable-distributed-tracing") ? new Tracing(config.flags()) : null;
         var defrags = new DefragMeters(registry);
         var member = new MemberMeters(registry, defrags, config.observability().slowApply(), tracing);
-        var api = new ApiMeters(
-                registry,
-                defrags,
-                config.observability().extensiveMetrics(),
-                config.observability().slowUnaryRequest(),
-                tracing);
+        var api = new ApiMeters(registry, defrags, config.observability(), tracing);
         registry.counter("actd_log_dropped_total", "Log lines dropped.", LogOutput::droppedLines);
         registry.registerProcessMetrics();
         registerGoRuntime(registry);
