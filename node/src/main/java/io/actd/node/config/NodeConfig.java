@@ -81,35 +81,28 @@ public record NodeConfig(
 
     /** Returns a copy with the initial members that discovery found. */
     public NodeConfig withInitialMembers(Map<String, List<Url>> initialMembers) {
-        return with(initialMembers, bootstrap.existing());
+        return with(initialMembers, bootstrap.existing(), bootstrap.forceNew(), Optional.empty());
     }
 
     /** Returns a copy that joins an existing cluster of these members. */
     public NodeConfig joining(Map<String, List<Url>> members) {
-        return with(members, true);
+        return with(members, true, bootstrap.forceNew(), Optional.empty());
     }
 
     /** Returns a copy for later starts in the same process, which must not force a new cluster again. */
     public NodeConfig withoutForceNew() {
-        var updated = new Bootstrap(
-                bootstrap.initialCluster(),
-                bootstrap.token(),
-                bootstrap.existing(),
-                false,
-                bootstrap.replaceLostDisks(),
-                bootstrap.discovery(),
-                bootstrap.autoJoin());
-        return new NodeConfig(name, urls, updated, member, backend, security, observability, flags);
+        return with(bootstrap.initialCluster(), bootstrap.existing(), false, bootstrap.discovery());
     }
 
-    private NodeConfig with(Map<String, List<Url>> initialMembers, boolean existing) {
+    private NodeConfig with(
+            Map<String, List<Url>> members, boolean existing, boolean forceNew, Optional<DiscoveryFlags> discovery) {
         var updated = new Bootstrap(
-                initialMembers,
+                members,
                 bootstrap.token(),
                 existing,
-                bootstrap.forceNew(),
+                forceNew,
                 bootstrap.replaceLostDisks(),
-                Optional.empty(),
+                discovery,
                 bootstrap.autoJoin());
         return new NodeConfig(name, urls, updated, member, backend, security, observability, flags);
     }
