@@ -1,8 +1,11 @@
 package io.actd.requests;
 
+import com.google.common.base.CaseFormat;
 import io.actd.protocol.EtcdError;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The final status of a call, as the client sees it.
@@ -25,24 +28,13 @@ public record GrpcStatus(int code, String message, long retryAfterMillis) {
     public static final int UNAUTHENTICATED = 16;
 
     /** The names of the status codes as grpc-go spells them, indexed by code. */
-    public static final List<String> NAMES = List.of(
-            "OK",
-            "Canceled",
-            "Unknown",
-            "InvalidArgument",
-            "DeadlineExceeded",
-            "NotFound",
-            "AlreadyExists",
-            "PermissionDenied",
-            "ResourceExhausted",
-            "FailedPrecondition",
-            "Aborted",
-            "OutOfRange",
-            "Unimplemented",
-            "Internal",
-            "Unavailable",
-            "DataLoss",
-            "Unauthenticated");
+    public static final List<String> NAMES = Stream.of(Status.Code.values())
+            .map(each -> switch (each) {
+                case OK -> "OK";
+                case CANCELLED -> "Canceled";
+                default -> CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, each.name());
+            })
+            .toList();
 
     public static final GrpcStatus OK = new GrpcStatus(0, "");
     /** The client cancelled the call or disconnected. */
