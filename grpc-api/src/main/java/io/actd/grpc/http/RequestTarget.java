@@ -2,12 +2,11 @@ package io.actd.grpc.http;
 
 import static io.actd.grpc.call.Exchanges.header;
 
+import com.google.common.io.Files;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
@@ -51,12 +50,7 @@ public record RequestTarget(String path, String query) {
     String redirectLocation(boolean gateway) {
         if (gateway && path.equals("/v3")) return "/v3/" + query;
         if (!path.contains("//") && !path.contains("/.")) return null;
-        var segments = new ArrayDeque<String>();
-        for (var segment : List.of(path.split("/"))) {
-            if (segment.equals("..")) segments.pollLast();
-            else if (!segment.isEmpty() && !segment.equals(".")) segments.add(segment);
-        }
-        var normalized = "/" + String.join("/", segments);
+        var normalized = Files.simplifyPath("/" + path);
         if (path.endsWith("/") && normalized.length() > 1) normalized += "/";
         return normalized.equals(path) ? null : encoded(normalized) + query;
     }
