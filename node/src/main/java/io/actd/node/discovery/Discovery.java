@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,10 +60,13 @@ public final class Discovery {
             return new Discovery(flags, name, own).join();
         } catch (IOException | IllegalArgumentException e) {
             throw new DiscoveryException(String.valueOf(e.getMessage()), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new DiscoveryException("interrupted", e);
         }
     }
 
-    private Map<String, List<Url>> join() throws DiscoveryException {
+    private Map<String, List<Url>> join() throws DiscoveryException, InterruptedException {
         int size = size();
         initialMembers(size); // throws before anything is written if the cluster is full
         var put =
@@ -87,11 +89,11 @@ public final class Discovery {
                         .addKeyValue("needed-peers", size - known)
                         .log("waiting for peers from discovery service");
             }
-            pause(POLL_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         }
     }
 
-    private int size() throws DiscoveryException {
+    private int size() throws DiscoveryException, InterruptedException {
         var request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(prefix + "/_config/size"));
         var sizeKv = call(KVGrpc.getRangeMethod(), request.build()).getKvsList();
         if (sizeKv.isEmpty()) throw new DiscoveryException("discovery: size key not found");
@@ -105,7 +107,7 @@ public final class Discovery {
     }
 
     /** Returns the first {@code size} members at most, in order of registration. */
-    private List<KeyValue> initialMembers(int size) throws DiscoveryException {
+    private List<KeyValue> initialMembers(int size) throws DiscoveryException, InterruptedException {
         var request = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(prefix + "/members/"))
                 .setRangeEnd(ByteString.copyFromUtf8(prefix + "/members0"))
@@ -139,7 +141,7 @@ public final class Discovery {
     }
 
     /** Retries with exponential backoff until the discovery cluster responds. Each attempt logs in, so no token can expire. */
-    private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws DiscoveryException {
+    private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws DiscoveryException, InterruptedException {
         for (long pause = 1000; ; pause = Math.min(2 * pause, MAX_BACKOFF_MILLIS)) {
             try (var client = new RpcClient(settings)) {
                 return client.call(method, request);
@@ -155,17 +157,8 @@ public final class Discovery {
                         .addKeyValue("error", error)
                         .addKeyValue("retry-after-ms", pause)
                         .log("discovery service is unavailable; retrying");
-                pause(pause);
+                Thread.sleep(pause);
             }
-        }
-    }
-
-    private static void pause(long millis) throws DiscoveryException {
-        try {
-            TimeUnit.MILLISECONDS.sleep(millis);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new DiscoveryException("interrupted", e);
         }
     }
 }
