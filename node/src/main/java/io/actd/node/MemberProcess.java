@@ -54,13 +54,14 @@ final class MemberProcess implements HostProcess {
     /** Logs the reason and halts the JVM without closing files, as in a crash. */
     @Override
     public void onExit(NodeExit exit, String reason) {
+        int status = exit == NodeExit.REMOVED ? 0 : 1;
         log.atError()
                 .addMarker(LogLevels.FATAL)
                 .addKeyValue("error", reason)
-                .addKeyValue("exit-status", exit.status())
+                .addKeyValue("exit-status", status)
                 .log("exiting the process");
         Logging.printExitReason(System.err, Level.ERROR, reason);
         Logging.close();
-        Runtime.getRuntime().halt(exit.status());
+        Runtime.getRuntime().halt(status);
     }
 }
