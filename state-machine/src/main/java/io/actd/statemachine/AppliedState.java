@@ -88,7 +88,7 @@ final class AppliedState implements State {
         this.clock = environment.clock();
         long leaseBytes = LeaseTable.heapBytesOf(backend);
         environment.memory().requireRoomToLoad(leaseBytes, leaseBytes);
-        this.leases = LeaseTable.load(backend, options.minLeaseTtlSeconds());
+        this.leases = new LeaseTable(backend, options.minLeaseTtlSeconds());
         var listeners = options.extensions().stream()
                 .map(StateExtension::newWriteListener)
                 .filter(Objects::nonNull)
@@ -97,11 +97,11 @@ final class AppliedState implements State {
         // The store is loaded after the leases, because it attaches its keys to them.
         this.store = MvccStore.load(backend, environment, leaseBytes, leases::attach, listeners);
         this.appliedRevision = store.revision();
-        this.cluster = ClusterTable.load(backend, options.version());
-        this.alarms = AlarmTable.load(backend);
-        this.consistentIndex = ConsistentIndex.load(backend);
+        this.cluster = new ClusterTable(backend, options.version());
+        this.alarms = new AlarmTable(backend);
+        this.consistentIndex = new ConsistentIndex(backend);
 
-        this.auth = AuthTable.load(
+        this.auth = new AuthTable(
                 backend,
                 new SimpleTokens(
                         clock, environment.memory().of(SimpleTokens.MEMORY).limitBytes()));

@@ -23,14 +23,11 @@ public final class ConsistentIndex {
     /** [volatile] the index in the last flush batch; writer thread only. */
     private long flushedIndex;
 
-    private ConsistentIndex() {}
-
-    static ConsistentIndex load(BufferedBackend backend) {
-        var loaded = new ConsistentIndex();
+    /** Loads the stored index and term, which are 0 in a new store. */
+    ConsistentIndex(BufferedBackend backend) {
         var entry = entry(backend.get(Bucket.META, CONSISTENT_INDEX), backend.get(Bucket.META, TERM));
-        loaded.advanceTo(entry.index(), entry.term());
-        loaded.flushedIndex = loaded.index;
-        return loaded;
+        advanceTo(entry.index(), entry.term());
+        flushedIndex = index;
     }
 
     long index() {

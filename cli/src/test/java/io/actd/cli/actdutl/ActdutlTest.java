@@ -229,8 +229,7 @@ class ActdutlTest {
         var environment = DataDirBuilder.ENVIRONMENT;
         try (var restored = BackendFactory.NATIVE.open(directory.resolve("new/member/snap/db"), environment)) {
             var backend = new BufferedBackend(restored, environment.failpoints());
-            assertEquals(
-                    version, ClusterTable.load(backend, ServerVersion.CURRENT).version());
+            assertEquals(version, new ClusterTable(backend, ServerVersion.CURRENT).version());
         }
     }
 

@@ -35,18 +35,13 @@ public final class AlarmTable {
     /** Whether each active alarm is automatic. */
     private final Map<AlarmMember, Boolean> active = new ConcurrentSkipListMap<>(ORDER);
 
-    private AlarmTable(BufferedBackend backend) {
-
+    /** Loads the table. */
+    public AlarmTable(BufferedBackend backend) {
         this.backend = backend;
-    }
-
-    public static AlarmTable load(BufferedBackend backend) {
-        var table = new AlarmTable(backend);
         backend.forEach(Bucket.ALARM, (key, value) -> {
             var alarm = RecordCodec.parse(AlarmMember.parser(), key, Bucket.ALARM);
-            table.active.put(alarm, Arrays.equals(value, AUTOMATIC));
+            active.put(alarm, Arrays.equals(value, AUTOMATIC));
         });
-        return table;
     }
 
     /** Returns the active alarms of a type, or all of them for {@link AlarmType#NONE}. */

@@ -26,28 +26,24 @@ public final class AuthTable {
     private final SimpleTokens tokens;
     private volatile AuthState state = AuthState.EMPTY;
 
-    private AuthTable(BufferedBackend backend, SimpleTokens tokens) {
+    /** Loads the table. */
+    public AuthTable(BufferedBackend backend, SimpleTokens tokens) {
         this.backend = backend;
         this.tokens = tokens;
-    }
-
-    public static AuthTable load(BufferedBackend backend, SimpleTokens tokens) {
-        var table = new AuthTable(backend, tokens);
         backend.forEach(
                 Bucket.AUTH_USERS,
-                (key, record) -> table.state = table.current()
+                (key, record) -> state = current()
                         .withUser(RecordCodec.text(key), RecordCodec.parse(User.parser(), record, Bucket.AUTH_USERS)));
         backend.forEach(
                 Bucket.AUTH_ROLES,
-                (key, record) -> table.state = table.current()
+                (key, record) -> state = current()
                         .withRole(RecordCodec.text(key), RecordCodec.parse(Role.parser(), record, Bucket.AUTH_ROLES)));
         var enabled = backend.get(Bucket.AUTH, ENABLED);
         var revision = backend.get(Bucket.AUTH, REVISION);
-        table.state = table.current()
+        state = current()
                 .at(
                         enabled != null && enabled.length == 1 && enabled[0] == 1,
                         revision == null ? AuthState.EMPTY.revision() : RecordCodec.uint64(revision));
-        return table;
     }
 
     public AuthState current() {

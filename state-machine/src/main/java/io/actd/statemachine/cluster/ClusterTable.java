@@ -51,34 +51,28 @@ public final class ClusterTable {
     private volatile @Nullable String storageVersion;
     private volatile DowngradeInfo downgradeInfo = DowngradeInfo.getDefaultInstance();
 
-    private ClusterTable(BufferedBackend backend, ServerVersion serverVersion) {
-        this.backend = backend;
-        this.serverVersion = serverVersion;
-    }
-
     /**
      * Loads the table.
      *
      * @throws IllegalStateException if the cluster's version is later than {@code serverVersion}, or obsolete
      */
-    public static ClusterTable load(BufferedBackend backend, ServerVersion serverVersion) {
-        var table = new ClusterTable(backend, serverVersion);
-        var members = new ArrayList<Member>();
+    public ClusterTable(BufferedBackend backend, ServerVersion serverVersion) {
+        this.backend = backend;
+        this.serverVersion = serverVersion;
+        var stored = new ArrayList<Member>();
         backend.forEach(Bucket.MEMBERS, (key, value) -> {
             var member = MemberJson.member(value);
-            members.add(member);
-            table.setRegistration(member.getID(), MemberJson.registration(value));
+            stored.add(member);
+            setRegistration(member.getID(), MemberJson.registration(value));
         });
-        table.replace(members);
+        replace(stored);
         backend.forEach(
-                Bucket.MEMBERS_REMOVED,
-                (key, value) -> table.removed.add(Long.parseUnsignedLong(RecordCodec.text(key), 16)));
-        var version = table.readText(Bucket.CLUSTER, CLUSTER_VERSION);
-        if (version != null) table.version = table.requireSupported(ServerVersion.parse(version));
-        table.storageVersion = table.readText(Bucket.META, STORAGE_VERSION);
+                Bucket.MEMBERS_REMOVED, (key, value) -> removed.add(Long.parseUnsignedLong(RecordCodec.text(key), 16)));
+        var decided = readText(Bucket.CLUSTER, CLUSTER_VERSION);
+        if (decided != null) this.version = requireSupported(ServerVersion.parse(decided));
+        this.storageVersion = readText(Bucket.META, STORAGE_VERSION);
         var downgrade = backend.get(Bucket.CLUSTER, DOWNGRADE);
-        if (downgrade != null) table.downgradeInfo = MemberJson.downgrade(downgrade);
-        return table;
+        if (downgrade != null) this.downgradeInfo = MemberJson.downgrade(downgrade);
     }
 
     /** Returns the members in ascending order of their unsigned ids (spec M-1). */

@@ -37,7 +37,7 @@ public final class EtcdMembers {
 
     private EtcdMembers(BufferedBackend records) {
         this.records = records;
-        this.table = ClusterTable.load(records, ServerVersion.CURRENT);
+        this.table = new ClusterTable(records, ServerVersion.CURRENT);
     }
 
     /** Returns the state before the first entry, which has no members. */

@@ -69,17 +69,13 @@ public final class LeaseTable {
     /** The minimum that applies until the cluster carries limits in the log. */
     final long localMinTtlSeconds;
 
-    private LeaseTable(BufferedBackend backend, long localMinTtlSeconds) {
+    /** Loads the stored leases. The caller attaches their keys while it loads the key-values. */
+    public LeaseTable(BufferedBackend backend, long localMinTtlSeconds) {
         this.backend = backend;
         this.localMinTtlSeconds = localMinTtlSeconds;
-    }
-
-    /** Loads the stored leases. The caller attaches their keys while it loads the key-values. */
-    public static LeaseTable load(BufferedBackend backend, long localMinTtlSeconds) {
-        var table = new LeaseTable(backend, localMinTtlSeconds);
         backend.forEach(Bucket.LEASE, (key, value) -> {
             var record = RecordCodec.parse(Lease.parser(), value, Bucket.LEASE);
-            table.leases.put(
+            leases.put(
                     record.getID(),
                     new LeaseInfo(
                             record.getID(),
@@ -87,9 +83,8 @@ public final class LeaseTable {
                             record.getRemainingTTL(),
                             record.getGrantId(),
                             record.getTenantId()));
-            table.charge(record.getTenantId(), 1);
+            charge(record.getTenantId(), 1);
         });
-        return table;
     }
 
     /** Estimates the heap for the leases of a store without their keys, before they are loaded. Blocking I/O. */

@@ -64,7 +64,8 @@ public final class StoreBuilder implements AutoCloseable {
 
     /** Returns a warning for each type of alarm that is active in the store. */
     public List<String> alarmWarnings() {
-        return AlarmTable.load(new BufferedBackend(flush(), new Failpoints())).active(AlarmType.NONE).stream()
+        var alarms = new AlarmTable(new BufferedBackend(flush(), new Failpoints()));
+        return alarms.active(AlarmType.NONE).stream()
                 .map(alarm -> "the data has the active alarm " + alarm.getAlarm() + ", which the new cluster inherits."
                         + " It blocks writes; if its cause is gone, run \"actdctl alarm disarm\" after the start")
                 .distinct()

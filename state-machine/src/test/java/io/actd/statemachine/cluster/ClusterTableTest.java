@@ -17,8 +17,7 @@ class ClusterTableTest {
      */
     @Test
     void memberIsReplaced_readersAlwaysSeeOneOfTheTwo() {
-        var table =
-                ClusterTable.load(new BufferedBackend(new MemoryBackend(), new Failpoints()), ServerVersion.CURRENT);
+        var table = new ClusterTable(new BufferedBackend(new MemoryBackend(), new Failpoints()), ServerVersion.CURRENT);
         table.put(Member.newBuilder().setID(1).build());
         var writer = CompletableFuture.runAsync(() -> {
             for (long id = 2; id < 500; id++)
