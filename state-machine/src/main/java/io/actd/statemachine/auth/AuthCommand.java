@@ -19,19 +19,22 @@ public interface AuthCommand extends Command, RootOperation {
         return Policy.write(Priority.ADMIN, AuditKind.AUTH, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
     }
 
-    /** Assumes that the command adds a user, a role, a granted role or a permission. One that adds nothing is accepted when memory is full. */
+    /** Assumes that the command adds a user, a role, a granted role or a permission. */
     @Override
     default Cost cost(State state) {
         return Cost.ofAuth(AuthState.heapBytes(request(), 1));
     }
 
-    /** Enables authentication, once a root user can manage it. */
-    record Enable(AuthEnableRequest request) implements AuthCommand {
-
+    /** A command that adds nothing, and is therefore accepted when memory is full. */
+    interface NonGrowing extends AuthCommand {
         @Override
-        public Cost cost(State state) {
+        default Cost cost(State state) {
             return Cost.LOOKUP;
         }
+    }
+
+    /** Enables authentication, once a root user can manage it. */
+    record Enable(AuthEnableRequest request) implements NonGrowing {
 
         @Override
         public Effect evaluate(State state, Permissions caller) {
@@ -43,12 +46,7 @@ public interface AuthCommand extends Command, RootOperation {
     }
 
     /** Disables authentication, and invalidates all simple tokens. */
-    record Disable(AuthDisableRequest request) implements AuthCommand {
-
-        @Override
-        public Cost cost(State state) {
-            return Cost.LOOKUP;
-        }
+    record Disable(AuthDisableRequest request) implements NonGrowing {
 
         @Override
         public Effect evaluate(State state, Permissions caller) {

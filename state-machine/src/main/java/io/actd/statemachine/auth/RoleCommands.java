@@ -91,12 +91,7 @@ public final class RoleCommands {
     }
 
     /** Spec A-14. */
-    public record RevokePermission(AuthRoleRevokePermissionRequest request) implements AuthCommand {
-
-        @Override
-        public Cost cost(State state) {
-            return Cost.LOOKUP;
-        }
+    public record RevokePermission(AuthRoleRevokePermissionRequest request) implements AuthCommand.NonGrowing {
 
         @Override
         public Effect evaluate(State state, Permissions caller) {

@@ -43,12 +43,7 @@ public final class UserCommands {
     }
 
     /** Deletes a user and its simple tokens. */
-    public record Delete(AuthUserDeleteRequest request) implements AuthCommand {
-
-        @Override
-        public Cost cost(State state) {
-            return Cost.LOOKUP;
-        }
+    public record Delete(AuthUserDeleteRequest request) implements AuthCommand.NonGrowing {
 
         @Override
         public Effect evaluate(State state, Permissions caller) {
@@ -95,12 +90,7 @@ public final class UserCommands {
     }
 
     /** Takes a role from a user. */
-    public record RevokeRole(AuthUserRevokeRoleRequest request) implements AuthCommand {
-
-        @Override
-        public Cost cost(State state) {
-            return Cost.LOOKUP;
-        }
+    public record RevokeRole(AuthUserRevokeRoleRequest request) implements AuthCommand.NonGrowing {
 
         @Override
         public Effect evaluate(State state, Permissions caller) {
