@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
+import io.actd.protocol.auth.Permission;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Permissions;
@@ -51,7 +52,7 @@ public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseTable l
     @Override
     public void requireRead(KeyRange range) {
         var identity = identity();
-        RequestException.throwIfError(auth.checkRead(identity, range.key(), range.end()));
+        RequestException.throwIfError(auth.checkRange(identity, Permission.Type.READ, range));
         EtcdError.AUTH_OLD_REVISION.throwIf(mode == Mode.CURRENT_REVISION
                 && auth.enabled()
                 && identity.authRevision() != auth.revision()
@@ -60,28 +61,28 @@ public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseTable l
 
     @Override
     public void requireWrite(KeyRange range) {
-        RequestException.throwIfError(auth.checkWrite(identity(), range.key(), range.end()));
+        RequestException.throwIfError(auth.checkRange(identity(), Permission.Type.WRITE, range));
     }
 
     @Override
     public void requireLeaseRead(long leaseId) {
-        requireKeysOf(leaseId, false);
+        requireKeysOf(leaseId, Permission.Type.READ);
     }
 
     @Override
     public void requireLeaseWrite(long leaseId) {
-        requireKeysOf(leaseId, true);
+        requireKeysOf(leaseId, Permission.Type.WRITE);
     }
 
     /** Checks one key in each permitted range and skips the others, so a lease with millions of keys does not hold up the applier. */
-    private void requireKeysOf(long leaseId, boolean write) {
+    private void requireKeysOf(long leaseId, Permission.Type access) {
         if (isRoot()) return;
         int limit = mode == Mode.PRELIMINARY ? PRELIMINARY_LEASE_KEYS : Integer.MAX_VALUE;
         var key = leases.ceilingKey(leaseId, ByteString.EMPTY);
         for (int checked = 0; key != null && checked < limit; checked++) {
-            if (write) requireWrite(KeyRange.of(key, ByteString.EMPTY));
+            if (access == Permission.Type.WRITE) requireWrite(KeyRange.of(key, ByteString.EMPTY));
             else requireRead(KeyRange.of(key, ByteString.EMPTY));
-            var end = auth.endOfPermission(identity().user(), write, key);
+            var end = auth.endOfPermission(identity().user(), access, key);
             key = end == null ? null : leases.ceilingKey(leaseId, end);
         }
         requireUser();

@@ -3,6 +3,7 @@ package io.actd.statemachine.auth;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.auth.Permission;
@@ -15,7 +16,6 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.TreeMap;
@@ -192,41 +192,32 @@ public final class AuthState {
         return isRoot(user) ? null : EtcdError.PERMISSION_DENIED;
     }
 
-    /** Returns null if the caller may read all keys of the range, otherwise the error. */
-    public @Nullable EtcdError checkRead(AuthInfo caller, ByteString key, ByteString rangeEnd) {
-        return checkRange(caller, RolePermissions::read, key, rangeEnd);
-    }
-
-    /** Returns null if the caller may write all keys of the range, otherwise the error. */
-    public @Nullable EtcdError checkWrite(AuthInfo caller, ByteString key, ByteString rangeEnd) {
-        return checkRange(caller, RolePermissions::write, key, rangeEnd);
-    }
-
-    private @Nullable EtcdError checkRange(
-            AuthInfo caller, Function<RolePermissions, KeyRanges> allowed, ByteString key, ByteString rangeEnd) {
+    /** Returns null if the caller has this access, READ or WRITE, to all keys of the range, otherwise the error. */
+    @Nullable
+    EtcdError checkRange(AuthInfo caller, Permission.Type access, KeyRange range) {
         if (!enabled) return null;
         if (caller.authRevision() == 0) return EtcdError.USER_EMPTY;
         if (Long.compareUnsigned(caller.authRevision(), revision) < 0) return EtcdError.AUTH_OLD_REVISION; // spec A-24
         var user = user(caller.user());
         if (user == null) return EtcdError.PERMISSION_DENIED;
-        return isRoot(user) || KeyRanges.cover(ranges(user, allowed), key, rangeEnd)
+        return isRoot(user) || KeyRanges.cover(ranges(user, access), range.key(), range.end())
                 ? null
                 : EtcdError.PERMISSION_DENIED;
     }
 
     /** Returns the end of a permitted range that contains the key, or null if it has no upper bound. The user must have that permission. */
     @Nullable
-    ByteString endOfPermission(String user, boolean write, ByteString key) {
-        var end = KeyRanges.furthestEnd(
-                ranges(requireUser(user), write ? RolePermissions::write : RolePermissions::read), key.toByteArray());
+    ByteString endOfPermission(String user, Permission.Type access, ByteString key) {
+        var end = KeyRanges.furthestEnd(ranges(requireUser(user), access), key.toByteArray());
         return end == null ? null : ByteString.copyFrom(end);
     }
 
-    private List<KeyRanges> ranges(User user, Function<RolePermissions, KeyRanges> allowed) {
+    private List<KeyRanges> ranges(User user, Permission.Type access) {
         var ranges = new ArrayList<KeyRanges>(user.getRolesCount());
         for (var name : user.getRolesList()) {
             var permissions = find(roles, name);
-            if (permissions != null) ranges.add(allowed.apply(permissions));
+            if (permissions != null)
+                ranges.add(access == Permission.Type.READ ? permissions.read() : permissions.write());
         }
         return ranges;
     }
