@@ -70,13 +70,13 @@ public final class EtcdMembers {
         for (var node : root.at("/Children/members/Children").properties()) {
             long id = Long.parseUnsignedLong(node.getKey(), 16);
             var attributes = node.getValue().at("/Children/attributes/Value").asText("{}");
-            var raftAttributes = MemberJson.raftAttributes(
+            var raftAttributes = MemberJson.attributes(
                     node.getValue().at("/Children/raftAttributes/Value").asText());
             boolean learner = raft.getLearnersList().contains(id);
             if (learner && !raftAttributes.getIsLearner()) result.updatedLearners.add(id);
-            result.table.put(MemberJson.attributes(attributes).toBuilder()
+            result.table.put(MemberJson.attributes(attributes)
                     .setID(id)
-                    .mergeFrom(raftAttributes)
+                    .addAllPeerURLs(raftAttributes.getPeerURLsList())
                     .setIsLearner(learner)
                     .build());
         }

@@ -38,18 +38,9 @@ final class MemberJson {
         return member(parse(RecordCodec.text(text)));
     }
 
-    /** Parses only the name and the client URLs (spec FM-42). */
-    static Member attributes(String text) {
-        return attributes(parse(text)).build();
-    }
-
-    /** Parses only the peer URLs and whether the member is a learner (spec FM-44). */
-    static Member raftAttributes(String text) {
-        var json = parse(text);
-        return Member.newBuilder()
-                .addAllPeerURLs(strings(json.path("peerURLs")))
-                .setIsLearner(json.path("isLearner").asBoolean())
-                .build();
+    /** Parses the fields of a member except its ID. etcd's v2 store keeps them in two objects (spec FM-42, FM-44). */
+    static Member.Builder attributes(String text) {
+        return attributes(parse(text));
     }
 
     /** Parses the voters of a conf state. */
@@ -94,17 +85,15 @@ final class MemberJson {
 
     static Member member(JsonNode json) {
         if (!json.has("id")) throw new IllegalArgumentException("a member without id");
-        return attributes(json)
-                .setID(id(json, "id"))
-                .addAllPeerURLs(strings(json.path("peerURLs")))
-                .setIsLearner(json.path("isLearner").asBoolean())
-                .build();
+        return attributes(json).setID(id(json, "id")).build();
     }
 
     private static Member.Builder attributes(JsonNode json) {
         return Member.newBuilder()
                 .setName(json.path("name").asText(""))
-                .addAllClientURLs(strings(json.path("clientURLs")));
+                .addAllClientURLs(strings(json.path("clientURLs")))
+                .addAllPeerURLs(strings(json.path("peerURLs")))
+                .setIsLearner(json.path("isLearner").asBoolean());
     }
 
     static BigInteger unsigned(long id) {
