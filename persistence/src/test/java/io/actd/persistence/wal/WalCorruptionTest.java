@@ -99,8 +99,7 @@ class WalCorruptionTest {
         fixture.disk.onEveryOperation((operation, path) -> {
             if (operation == SimulatedDisk.Operation.READ) throw new IOException("Input/output error");
         });
-        var failure = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
-        assertTrue(failure.reason().contains("Input/output error"), failure.reason());
+        assertOpenFailsWith("Input/output error");
     }
 
     @Test
@@ -111,9 +110,7 @@ class WalCorruptionTest {
         fixture.overwrite(first, 1000, new byte[512]);
         var before = fixture.content(first);
         var failure = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
-        assertEquals(first, failure.path());
-        assertEquals(0x50, failure.offset());
-        assertEquals("checksum mismatch", failure.reason());
+        assertEquals("WAL corrupt: " + first + " at byte " + 0x50 + ": checksum mismatch", failure.getMessage());
         assertArrayEquals(before, fixture.content(first), "nothing is changed");
     }
 
@@ -172,10 +169,7 @@ class WalCorruptionTest {
             for (int i = 1; i <= 25; i++) wal.append(batch(new HardState(1, 7, i - 1), entry(1, i, 500)));
         }
         fixture.overwrite(first, 1024, new byte[512]);
-        assertEquals(
-                first,
-                assertThrows(CorruptWalException.class, () -> fixture.open(SMALL))
-                        .path());
+        assertOpenFailsWith(first + " at byte ");
     }
 
     @ParameterizedTest
@@ -202,8 +196,7 @@ class WalCorruptionTest {
             for (int i = 1; i <= 25; i++) wal.append(batch(new HardState(1, 7, i - 1), entry(1, i, 500)));
         }
         fixture.truncate(first, 0x50);
-        var failure = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
-        assertEquals(fixture.wals().get(1), failure.path());
+        assertOpenFailsWith(fixture.wals().get(1) + " at byte ");
     }
 
     @Test
@@ -213,10 +206,7 @@ class WalCorruptionTest {
         }
         var wals = fixture.wals();
         fixture.disk.delete(wals.get(1));
-        assertEquals(
-                wals.get(2),
-                assertThrows(CorruptWalException.class, () -> fixture.open(SMALL))
-                        .path());
+        assertOpenFailsWith(wals.get(2) + " at byte ");
     }
 
     @Test
@@ -225,8 +215,7 @@ class WalCorruptionTest {
             for (int i = 1; i <= 25; i++) wal.append(batch(new HardState(1, 7, i - 1), entry(1, i, 500)));
         }
         fixture.disk.delete(first);
-        var failure = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
-        assertTrue(failure.reason().contains("no snapshot record"), failure.reason());
+        assertOpenFailsWith("no snapshot record");
     }
 
     @Test
@@ -234,8 +223,7 @@ class WalCorruptionTest {
         try (var wal = fixture.create(SMALL)) {
             wal.append(batch(new HardState(1, 7, 100), entries(1, 1, 57, 3)));
         }
-        var failure = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
-        assertEquals("commit index 100 is beyond the last entry 57", failure.reason());
+        assertOpenFailsBecause("commit index 100 is beyond the last entry 57");
     }
 
     @Test
@@ -243,10 +231,7 @@ class WalCorruptionTest {
         raw(writer -> {
             for (var e : List.of(entry(1, 1, 3), entry(1, 5, 3))) writer.writeEntry(e);
         });
-        assertEquals(
-                "entry 5 follows entry 1",
-                assertThrows(CorruptWalException.class, () -> fixture.open(SMALL))
-                        .reason());
+        assertOpenFailsBecause("entry 5 follows entry 1");
         raw(writer -> {
             writer.writeEntry(entry(1, 1, 3));
             writer.writeSnapshot(new SnapshotMetadata(4, 1, Membership.EMPTY));
@@ -260,10 +245,7 @@ class WalCorruptionTest {
     @Test
     void conflictingMetadata_isCorruption() throws IOException { // spec FM-35
         raw(writer -> writer.writeMetadata(new WalMetadata(1, 2)));
-        assertEquals(
-                "metadata differ from those before",
-                assertThrows(CorruptWalException.class, () -> fixture.open(SMALL))
-                        .reason());
+        assertOpenFailsBecause("metadata differ from those before");
     }
 
     @Test
@@ -274,10 +256,7 @@ class WalCorruptionTest {
             writer.writeSnapshot(new SnapshotMetadata(1, 1, Membership.EMPTY));
             writer.writeSnapshot(new SnapshotMetadata(1, 2, Membership.EMPTY));
         });
-        assertEquals(
-                "snapshot at index 1 has another term than before",
-                assertThrows(CorruptWalException.class, () -> fixture.open(SMALL))
-                        .reason());
+        assertOpenFailsBecause("snapshot at index 1 has another term than before");
     }
 
     @Test
@@ -329,12 +308,19 @@ class WalCorruptionTest {
                         fixture.reopened(SMALL).entries().getFirst().id());
                 assertTrue(fixture.disk.exists(Path.of(first + ".broken")));
             } else {
-                assertEquals(
-                        at[0],
-                        assertThrows(CorruptWalException.class, () -> fixture.open(SMALL))
-                                .offset());
+                assertOpenFailsWith(" at byte " + at[0] + ": ");
             }
         }
+    }
+
+    private void assertOpenFailsWith(String text) {
+        var failure = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
+        assertTrue(String.valueOf(failure.getMessage()).contains(text), failure.toString());
+    }
+
+    private void assertOpenFailsBecause(String reason) {
+        var failure = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
+        assertTrue(String.valueOf(failure.getMessage()).endsWith(": " + reason), failure.toString());
     }
 
     private interface Records {

@@ -149,7 +149,6 @@ public final class WalCorruptionCheck {
                 if (problem.isEmpty()) harmless++;
                 else problems.add("bit " + bit + ": " + problem);
             } catch (CorruptWalException expected) {
-                assert expected.offset() >= 0;
                 detected++;
             }
             flip(disk, bit);
