@@ -2,6 +2,7 @@ package io.actd.persistence.backend;
 
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,10 +45,10 @@ final class AppendOnlyRecords {
         return at < n && Arrays.equals(current[2 * at], key) ? current[2 * at + 1] : null;
     }
 
-    void addTo(WriteBatch batch, Bucket bucket) {
+    void forEach(BiConsumer<byte[], byte[]> action) {
         int n = size;
         var current = records;
-        for (int i = 0; i < n; i++) batch.put(bucket, current[2 * i], current[2 * i + 1]);
+        for (int i = 0; i < n; i++) action.accept(current[2 * i], current[2 * i + 1]);
     }
 
     Backend.Cursor cursor(byte[] from, byte @Nullable [] to) {

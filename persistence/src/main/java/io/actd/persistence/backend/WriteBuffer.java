@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,12 +54,10 @@ final class WriteBuffer {
             return value != null ? value : appended.get(key);
         }
 
-        void addTo(WriteBatch batch, Bucket bucket) {
-            appended.addTo(batch, bucket);
-            outOfOrder.forEach((key, value) -> {
-                if (value == DELETED) batch.delete(bucket, key);
-                else batch.put(bucket, key, value);
-            });
+        /** Passes the records of the array first, because those of the map replace them. */
+        void forEach(BiConsumer<byte[], byte[]> action) {
+            appended.forEach(action);
+            outOfOrder.forEach(action);
         }
     }
 
@@ -89,8 +88,7 @@ final class WriteBuffer {
 
     /** Adds the records of a buffer that was written after this one. Writer only. */
     void addAll(WriteBuffer later) {
-        for (var record : later.toBatch().mutations())
-            put(record.bucket(), record.key(), record.value() == null ? DELETED : record.value());
+        later.buckets.forEach((bucket, records) -> records.forEach((key, value) -> put(bucket, key, value)));
         later.lazy.forEach(this::add);
     }
 
@@ -157,10 +155,7 @@ final class WriteBuffer {
     WriteBuffer withoutRevisions() {
         var others = new WriteBuffer();
         buckets.forEach((bucket, records) -> {
-            var batch = new WriteBatch();
-            if (bucket != Bucket.KEY) records.addTo(batch, bucket);
-            for (var record : batch.mutations())
-                others.put(bucket, record.key(), record.value() == null ? DELETED : record.value());
+            if (bucket != Bucket.KEY) records.forEach((key, value) -> others.put(bucket, key, value));
         });
         return others;
     }
@@ -168,7 +163,10 @@ final class WriteBuffer {
     /** Returns all records but the lazy ones. */
     WriteBatch toBatch() {
         var batch = new WriteBatch();
-        buckets.forEach((bucket, bufferOf) -> bufferOf.addTo(batch, bucket));
+        buckets.forEach((bucket, records) -> records.forEach((key, value) -> {
+            if (value == DELETED) batch.delete(bucket, key);
+            else batch.put(bucket, key, value);
+        }));
         return batch;
     }
 
