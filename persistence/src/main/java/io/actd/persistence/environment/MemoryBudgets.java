@@ -36,7 +36,7 @@ public final class MemoryBudgets {
      * request holds memory of its connection while it waits for {@link #REQUESTS}, and holds that while it waits for
      * {@link #REPLIES}.
      */
-    public enum Budget {
+    public enum Budget implements Key {
         /** The key index, the pointers to the values, and leases with their keys. */
         STATE(50, Integer.MAX_VALUE),
         /** Users, roles, permissions and alarms. An operator can still change them when keys have filled {@link #STATE}. */
@@ -81,7 +81,10 @@ public final class MemoryBudgets {
      * A fixed part of a budget, which its owner declares as a constant. It has its own limit, and its usage also counts for
      * the budget. The percentages of all parts must not exceed that of their budget.
      */
-    public record Part(Budget budget, String name, int heapPercent, long maxMib) {}
+    public record Part(Budget budget, String name, int heapPercent, long maxMib) implements Key {}
+
+    /** Identifies a pool. */
+    public sealed interface Key permits Budget, Part {}
 
     /** Memory that can be acquired up to a limit: a whole {@link Pool}, or what one client may use of it. Thread-safe. */
     public interface Share {
@@ -247,13 +250,13 @@ public final class MemoryBudgets {
     /** The members that share the JVM's heap; null if {@link #heapBytes} is only a nominal size. */
     private final @Nullable IntSupplier members;
     /** The limits that {@link #withLimit} has set, by budget or part. */
-    private final Map<Object, Long> fixedLimits;
+    private final Map<Key, Long> fixedLimits;
 
     private final Map<Budget, Pool> pools = new EnumMap<>(Budget.class);
     /** The usage of {@link Budget#STATE} at the last {@link #onStateChanged}, so that no request has to measure it. */
     private volatile long stateBytes;
 
-    private MemoryBudgets(long heapBytes, @Nullable IntSupplier members, Map<Object, Long> fixedLimits) {
+    private MemoryBudgets(long heapBytes, @Nullable IntSupplier members, Map<Key, Long> fixedLimits) {
         this.heapBytes = heapBytes;
         this.members = members;
         this.fixedLimits = fixedLimits;
@@ -282,17 +285,8 @@ public final class MemoryBudgets {
         return new Pool(() -> Long.MAX_VALUE);
     }
 
-    /** Returns unused budgets with the same limits, except for the given one. */
-    public MemoryBudgets withLimit(Budget budget, long limitBytes) {
-        return withFixedLimit(budget, limitBytes);
-    }
-
-    /** Returns unused budgets with the same limits, except for the given part. */
-    public MemoryBudgets withLimit(Part part, long limitBytes) {
-        return withFixedLimit(part, limitBytes);
-    }
-
-    private MemoryBudgets withFixedLimit(Object key, long limitBytes) {
+    /** Returns unused budgets with the same limits, except for the given budget or part. */
+    public MemoryBudgets withLimit(Key key, long limitBytes) {
         var limits = new HashMap<>(fixedLimits);
         limits.put(key, limitBytes);
         return new MemoryBudgets(heapBytes, members, limits);
@@ -340,7 +334,7 @@ public final class MemoryBudgets {
         stateBytes = Math.min(state.usedBytes(), state.limitBytes());
     }
 
-    private Pool newPool(Object key, Budget budget, int heapPercent, long maxMib) {
+    private Pool newPool(Key key, Budget budget, int heapPercent, long maxMib) {
         Long fixed = fixedLimits.get(key);
         if (fixed != null) return new Pool(() -> fixed);
         return new Pool(() -> {
