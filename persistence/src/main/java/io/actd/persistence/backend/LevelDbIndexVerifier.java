@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.iq80.leveldb.DB;
 
 /**
@@ -78,9 +77,7 @@ final class LevelDbIndexVerifier {
             // The index is the last block, followed by its compression type and the checksum of both.
             if (offset < 0 || size < 0 || offset + size + 1 + Integer.BYTES != footerStart) return false;
             var index = read(file, offset, size + 1 + Integer.BYTES);
-            var crc = new CRC32C();
-            crc.update(index.slice(0, size + 1));
-            return index.getInt(size + 1) == LevelDbLogVerifier.maskedCrc(crc);
+            return index.getInt(size + 1) == LevelDbLogVerifier.maskedCrc(index.slice(0, size + 1));
         } catch (InvalidProtocolBufferException malformedVarint) {
             return false;
         }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +30,6 @@ final class LevelDbLogVerifier {
     private final RecordConsumer records;
     private final ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    private final CRC32C crc = new CRC32C();
     private @Nullable Long firstInvalidOffset;
     private long completeBytes;
 
@@ -112,15 +110,12 @@ final class LevelDbLogVerifier {
     private boolean isValidRecord(int at, int length) {
         int type = block.get(at + 6);
         if (type < FULL || type > LAST || payloadBytes(at) > length - at - HEADER_BYTES) return false;
-        crc.reset();
-        crc.update(block.array(), at + 6, 1 + payloadBytes(at));
-        return block.getInt(at) == maskedCrc(crc);
+        return block.getInt(at) == maskedCrc(block.slice(at + 6, 1 + payloadBytes(at)));
     }
 
     /** Returns the checksum in the masked form that LevelDB stores. */
-    static int maskedCrc(CRC32C crc) {
-        int value = (int) crc.getValue();
-        return (value >>> 15 | value << 17) + CRC_MASK;
+    static int maskedCrc(ByteBuffer bytes) {
+        return Integer.rotateRight(Checksum.of(bytes), 15) + CRC_MASK;
     }
 
     private boolean startsBatch(int at) {
