@@ -1,7 +1,5 @@
 package io.actd.persistence.backend;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.actd.persistence.environment.Failpoints;
 import io.actd.raft.invariant.Invariant;
 import java.util.ArrayList;
@@ -141,19 +139,13 @@ public final class BufferedBackend implements AutoCloseable {
         for (var bucket : Bucket.values()) {
             if (!bucket.isEtcd()) continue;
             crc.update(bucket.etcdName());
-            try (var records = scan(bucket, new byte[0], null)) {
-                while (records.next()) {
-                    if (bucket == Bucket.META && isUnhashed(records.key())) continue;
-                    crc.update(records.key());
-                    crc.update(records.value());
-                }
-            }
+            forEach(bucket, (key, value) -> {
+                if (bucket == Bucket.META && UNHASHED_META.contains(RecordCodec.text(key))) return;
+                crc.update(key);
+                crc.update(value);
+            });
         }
         return (int) crc.getValue();
-    }
-
-    private static boolean isUnhashed(byte[] key) {
-        return UNHASHED_META.contains(new String(key, US_ASCII));
     }
 
     /** Returns the heap used by records that are not flushed yet, in bytes. */
