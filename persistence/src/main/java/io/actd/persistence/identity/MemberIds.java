@@ -1,9 +1,8 @@
 package io.actd.persistence.identity;
 
+import com.google.common.hash.Hashing;
 import io.actd.persistence.backend.RecordCodec;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
@@ -34,12 +33,8 @@ public final class MemberIds {
     }
 
     /** Returns the first eight bytes of the SHA-1, big-endian. */
+    @SuppressWarnings("deprecation") // etcd derives its IDs from SHA-1
     private static long sha1Prefix(byte[] input) {
-        try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-1").digest(input))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        return ByteBuffer.wrap(Hashing.sha1().hashBytes(input).asBytes()).getLong();
     }
 }

@@ -1,5 +1,6 @@
 package io.actd.persistence.wal;
 
+import com.google.common.collect.Lists;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.SnapshotMetadata;
@@ -41,10 +42,8 @@ public record WalRecovery(WalMetadata metadata, HardState hardState, SnapshotMet
         if (snapshot.index() > 0 || !hardState.equals(HardState.ZERO)) {
             batches.add(new WalBatch(List.of(), hardState, snapshot.index() > 0 ? snapshot : null, true));
         }
-        for (int from = 0; from < entries.size(); from += maxEntries) {
-            int to = Math.min(from + maxEntries, entries.size());
-            batches.add(new WalBatch(List.copyOf(entries.subList(from, to)), null, null, true));
-        }
+        for (var part : Lists.partition(entries, maxEntries))
+            batches.add(new WalBatch(List.copyOf(part), null, null, true));
         return batches;
     }
 }
