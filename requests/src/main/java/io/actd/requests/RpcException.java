@@ -7,7 +7,6 @@ import io.actd.persistence.mvcc.read.ReadCompactedException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.requests.scheduler.OverloadException;
-import java.io.Serial;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
@@ -16,9 +15,6 @@ import org.slf4j.LoggerFactory;
 
 /** Fails a call with a status. Has no stack trace, because it is meant for the client, not the operator. */
 public final class RpcException extends RuntimeException {
-    @Serial
-    private static final long serialVersionUID = 1L;
-
     private static final Logger log = LoggerFactory.getLogger(RpcException.class);
 
     private final transient GrpcStatus status;

@@ -1,13 +1,9 @@
 package io.actd.requests.scheduler;
 
-import java.io.Serial;
 import java.time.Duration;
 
 /** A task was not run, because its turn would have come too late. Has no stack trace. */
 public final class OverloadException extends RuntimeException {
-    @Serial
-    private static final long serialVersionUID = 1L;
-
     private static final long MIN_RETRY_NANOS = Duration.ofMillis(50).toNanos();
     private static final long MAX_RETRY_NANOS = Duration.ofSeconds(2).toNanos();
 
