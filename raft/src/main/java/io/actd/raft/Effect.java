@@ -25,9 +25,6 @@ public sealed interface Effect {
     /** Send the message immediately: it depends only on state that is already durable. */
     record Send(Message message) implements Effect {}
 
-    /** Local proposals were appended at these indices. Another leader may still overwrite them. */
-    record Appended(long firstIndex, int count, long term) implements Effect {}
-
     /**
      * Proposals were not accepted, because no leader is known or a limit is reached. Forwarded proposals are reported
      * in two cases only: a conf change that must wait for the previous change or for a leadership transfer, and a

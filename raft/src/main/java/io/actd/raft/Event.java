@@ -11,7 +11,7 @@ public sealed interface Event {
     record Receive(Message message) implements Event {}
 
     /**
-     * Proposes commands for the log. Results in {@link Effect.Appended}, an {@link Effect.Send} of a
+     * Proposes commands for the log. Results in an {@link Effect.Persist}, an {@link Effect.Send} of a
      * {@link Message.ForwardedProposal}, or {@link Effect.ProposalDropped}. During a leadership transfer the result is
      * deferred: it follows if the transfer fails, and never if it succeeds.
      *

@@ -225,14 +225,11 @@ final class Leader implements Role {
      * wait, because its sender cannot know for how long, and a full log, because the client can retry later.
      */
     private void onProposal(Message.ForwardedProposal proposal) {
-        long firstIndex = state.log().lastIndex() + 1;
         DropReason dropReason = accept(proposal);
         boolean local = proposal.from() == state.self();
         boolean reported = local || dropReason == DropReason.CONF_CHANGE_PENDING || dropReason == DropReason.LOG_FULL;
         if (dropReason != null && reported) {
             state.report(new Effect.ProposalDropped(proposal.from(), dropReason, proposal.payloads()));
-        } else if (local && state.log().lastIndex() >= firstIndex) {
-            state.report(new Effect.Appended(firstIndex, proposal.payloads().size(), state.currentTerm()));
         }
     }
 

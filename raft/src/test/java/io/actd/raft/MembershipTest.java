@@ -27,7 +27,7 @@ class MembershipTest {
         assertEquals(DropReason.CONF_CHANGE_PENDING, dropped(node));
         node.on(new Event.MembershipApplied(2, Memberships.withLearner(SingleNodeFixture.THREE, 4)))
                 .clearRecorded();
-        assertEquals(1, node.change("learner 5").seen(Effect.Appended.class).size());
+        assertEquals(1, node.change("learner 5").appended().size());
     }
 
     // Thesis §4.1: the same holds for a forwarded change. Only the leader's caller knows when to propose it again.
@@ -51,7 +51,7 @@ class MembershipTest {
         assertEquals(DropReason.CONF_CHANGE_PENDING, dropped(node));
         node.on(new Event.MembershipApplied(1, Memberships.withLearner(SingleNodeFixture.THREE, 4)))
                 .clearRecorded();
-        assertEquals(1, node.change("learner 5").seen(Effect.Appended.class).size());
+        assertEquals(1, node.change("learner 5").appended().size());
     }
 
     // Erratum to thesis §4.1 (raft-dev, July 2015): a change must wait until
@@ -86,7 +86,7 @@ class MembershipTest {
                 .elect();
         node.receive(node.ack(2, 2)).clearRecorded();
         assertEquals(SingleNodeFixture.THREE, node.raft.membership());
-        assertEquals(1, node.change("learner 5").seen(Effect.Appended.class).size());
+        assertEquals(1, node.change("learner 5").appended().size());
     }
 
     // Thesis §4.1: a member also serves requests from members outside its membership. Otherwise a new member would
@@ -315,7 +315,7 @@ class MembershipTest {
         var node =
                 SingleNodeFixture.leader().on(new Event.TransferLeadership(3)).tick(10);
         assertEquals(List.of(new Effect.TransferEnded(3, false)), node.seen(Effect.TransferEnded.class));
-        assertEquals(1, node.propose("a").seen(Effect.Appended.class).size());
+        assertEquals(1, node.propose("a").appended().size());
     }
 
     // Thesis §3.10: the target may still campaign after the transfer was aborted, which only costs an election.
@@ -370,7 +370,7 @@ class MembershipTest {
     void transferAborted_proposalsResume() {
         var node =
                 SingleNodeFixture.leader().on(new Event.TransferLeadership(3)).on(new Event.TransferLeadership(0));
-        assertEquals(1, node.propose("a").seen(Effect.Appended.class).size());
+        assertEquals(1, node.propose("a").appended().size());
     }
 
     // A removed member drops its clients' proposals instead of forwarding them.

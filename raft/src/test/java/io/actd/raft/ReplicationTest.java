@@ -35,7 +35,7 @@ class ReplicationTest {
         node.receive(node.ack(3, 1)).clearRecorded();
         node.holdDisk();
         node.propose("a", "b");
-        assertEquals(List.of(new Effect.Appended(2, 2, 1)), node.seen(Effect.Appended.class));
+        assertEquals(List.of(id(1, 2), id(1, 3)), node.appended());
         assertEquals(2, node.sent(AppendEntries.class).size());
         assertEquals(id(1, 1), node.lastSent(AppendEntries.class).previous());
         assertEquals(2, node.lastSent(AppendEntries.class).entries().size());
@@ -440,8 +440,7 @@ class ReplicationTest {
                 Effect.DropReason.LOG_FULL,
                 node.seen(Effect.ProposalDropped.class).get(0).reason());
         node.receive(node.ack(2, 2)).clearRecorded();
-        assertEquals(
-                1, node.propose("y".repeat(900)).seen(Effect.Appended.class).size());
+        assertEquals(1, node.propose("y".repeat(900)).appended().size());
     }
 
     @Test

@@ -188,6 +188,14 @@ final class SingleNodeFixture {
         return effects.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
+    /** IDs of the entries emitted for writing. */
+    List<EntryId> appended() {
+        return seen(Effect.Persist.class).stream()
+                .flatMap(persist -> persist.entries().stream())
+                .map(Entry::id)
+                .toList();
+    }
+
     /** Indices of the entries emitted for applying. */
     List<Long> committed() {
         return seen(Effect.Commit.class).stream()

@@ -42,7 +42,6 @@ final class TraceFormatter {
                 "persists" + entries(e.entries()) + hardState(e) + " then sends "
                         + e.thenSend().size();
             case Effect.Send e -> "";
-            case Effect.Appended e -> "appended " + e.count() + " from " + e.firstIndex();
             case Effect.ProposalDropped e -> "dropped " + e.reason();
             case Effect.Commit e -> "commits" + entries(e.entries());
             case Effect.ReadReady e -> "read " + e.readId() + " ready at " + e.readIndex();

@@ -54,8 +54,6 @@ abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Com
             case Effect.ReadDropped dropped -> driver.requests.onReadDropped(dropped.readId());
             case Effect.ProposalDropped dropped ->
                 driver.requests.onProposalDropped(dropped, driver.status().term());
-            // The request is completed by its id when the entry is applied, whichever member leads by then.
-            case Effect.Appended appended -> {}
 
             case Effect.TransferEnded ended -> driver.requests.onTransferEnded(ended.to(), ended.completed());
             case Effect.ReadLog read -> dependencies.walReader().tell(new WalReader.Read(read, driver.walReadAdapter));
