@@ -301,7 +301,6 @@ final class MemberActors {
                 identity.memberId(),
                 Math.toIntExact(
                         config.electionTimeout().toMillis() / config.heartbeat().toMillis()),
-                /* heartbeatTicks= */ 1,
                 config.preVote(),
                 /* checkQuorum= */ true,
                 MAX_INFLIGHT_MESSAGES,

@@ -28,7 +28,6 @@ final class Leader implements Role {
     /** The last index that this leader has appended. The log must end there. */
     private long lastAppendedIndex;
 
-    private int ticksSinceHeartbeat;
     private int ticksSinceQuorumCheck;
 
     /** Target of the leadership transfer in progress, 0 if none (thesis §3.10). */
@@ -102,10 +101,7 @@ final class Leader implements Role {
         } else if (state.ownRemovalFromPair() != 0) {
             advanceCommit(); // repeats a transfer that has failed
         }
-        if (++ticksSinceHeartbeat >= state.config().heartbeatTicks()) {
-            ticksSinceHeartbeat = 0;
-            replication.heartbeat(reads.currentRound());
-        }
+        replication.heartbeat(reads.currentRound());
         return this;
     }
 

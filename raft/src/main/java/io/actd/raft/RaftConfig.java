@@ -3,12 +3,11 @@ package io.actd.raft;
 import java.util.function.ToLongFunction;
 
 /**
- * Settings of the Raft core for one member.
+ * Settings of the Raft core for one member. A tick is one heartbeat interval.
  *
  * @param self this member's id, not 0
- * @param electionTicks base election timeout in ticks, above {@code heartbeatTicks}; the actual timeout is drawn from
+ * @param electionTicks base election timeout in ticks, at least 2; the actual timeout is drawn from
  *     [electionTicks, 1.7 × electionTicks)
- * @param heartbeatTicks ticks between heartbeats, at least 1
  * @param preVote whether to run a pre-vote before each election (thesis §9.6)
  * @param checkQuorum whether a leader steps down after an election timeout without contact to a majority (thesis §6.2)
  * @param maxInflightMessages limit on unacknowledged appends per peer since its last heartbeat response
@@ -22,7 +21,6 @@ import java.util.function.ToLongFunction;
 public record RaftConfig(
         long self,
         int electionTicks,
-        int heartbeatTicks,
         boolean preVote,
         boolean checkQuorum,
         int maxInflightMessages,
@@ -33,8 +31,6 @@ public record RaftConfig(
         ToLongFunction<Payload> removedMember) {
     public RaftConfig {
         if (self == 0) throw new IllegalArgumentException("member id must not be 0");
-        if (heartbeatTicks < 1) throw new IllegalArgumentException("heartbeatTicks must be >= 1");
-        if (electionTicks <= heartbeatTicks)
-            throw new IllegalArgumentException("electionTicks must exceed heartbeatTicks");
+        if (electionTicks < 2) throw new IllegalArgumentException("electionTicks must be >= 2");
     }
 }

@@ -6,7 +6,6 @@ import java.util.function.ToLongFunction;
 final class RaftConfigBuilder {
     private final long self;
     private int electionTicks = 10;
-    private int heartbeatTicks = 1;
     private boolean preVote = true;
     private boolean checkQuorum = true;
     private int maxInflightMessages = 512;
@@ -22,11 +21,6 @@ final class RaftConfigBuilder {
 
     RaftConfigBuilder electionTicks(int value) {
         electionTicks = value;
-        return this;
-    }
-
-    RaftConfigBuilder heartbeatTicks(int value) {
-        heartbeatTicks = value;
         return this;
     }
 
@@ -74,7 +68,6 @@ final class RaftConfigBuilder {
         return new RaftConfig(
                 self,
                 electionTicks,
-                heartbeatTicks,
                 preVote,
                 checkQuorum,
                 maxInflightMessages,

@@ -171,10 +171,9 @@ class TimeoutTest {
     // §5.6: a heartbeat has to come before the election timeout.
     @Test
     void electionTimeoutNotAboveHeartbeat_isRejected() {
-        assertThrows(IllegalArgumentException.class, () -> new RaftConfigBuilder(1)
-                .electionTicks(3)
-                .heartbeatTicks(3)
-                .build());
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> new RaftConfigBuilder(1).electionTicks(1).build());
     }
 
     // §5.1: a member that was down may miss whole terms.
