@@ -293,7 +293,7 @@ final class Follower implements Role {
     }
 
     @Override
-    public Role propose(Entry.Type type, List<Payload> payloads) {
+    public void propose(Entry.Type type, List<Payload> payloads) {
         boolean removed =
                 !state.membership().voters().isEmpty() && !state.membership().contains(state.self());
         if (removed) {
@@ -303,17 +303,15 @@ final class Follower implements Role {
         } else {
             state.send(new Message.ForwardedProposal(state.self(), leader, state.currentTerm(), type, payloads));
         }
-        return this;
     }
 
     @Override
-    public Role readIndex(long readId) {
+    public void readIndex(long readId) {
         if (leader == 0) {
             dropRead(readId);
         } else {
             state.send(new Message.ReadIndexRequest(state.self(), leader, state.currentTerm(), reads.register(readId)));
         }
-        return this;
     }
 
     private void dropRead(long readId) {

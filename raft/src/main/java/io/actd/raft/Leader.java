@@ -211,9 +211,8 @@ final class Leader implements Role {
     // ---- proposals
 
     @Override
-    public Role propose(Entry.Type type, List<Payload> payloads) {
+    public void propose(Entry.Type type, List<Payload> payloads) {
         onProposal(new Message.ForwardedProposal(state.self(), state.self(), state.currentTerm(), type, payloads));
-        return this;
     }
 
     /**
@@ -290,9 +289,8 @@ final class Leader implements Role {
     // ---- reads
 
     @Override
-    public Role readIndex(long readId) {
+    public void readIndex(long readId) {
         onReadRequest(new ReadIndexQueue.Read(state.self(), readId));
-        return this;
     }
 
     private void onReadRequest(ReadIndexQueue.Read read) {
@@ -336,9 +334,9 @@ final class Leader implements Role {
     // ---- leadership transfer (thesis §3.10)
 
     @Override
-    public Role transferLeadership(long to) {
+    public void transferLeadership(long to) {
         if (to == transferTo) {
-            return this;
+            return;
         }
         if (transferTo != 0) {
             abortTransfer();
@@ -357,7 +355,6 @@ final class Leader implements Role {
             replication.sendAll(false);
             continueTransfer();
         }
-        return this;
     }
 
     /**

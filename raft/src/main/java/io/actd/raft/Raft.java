@@ -39,8 +39,8 @@ public final class Raft {
                 become(role.tick());
             }
             case Event.Receive receive -> receive(receive.message());
-            case Event.Propose propose -> become(role.propose(propose.type(), propose.payloads()));
-            case Event.ReadIndex read -> become(role.readIndex(read.readId()));
+            case Event.Propose propose -> role.propose(propose.type(), propose.payloads());
+            case Event.ReadIndex read -> role.readIndex(read.readId());
             case Event.Persisted persisted -> {
                 state.onPersisted(persisted.last());
                 become(role.onPersisted());
@@ -58,7 +58,7 @@ public final class Raft {
             }
             case Event.LogRead read -> ifLeading(peers -> peers.onLogRead(read));
             case Event.Campaign campaign -> become(role.campaign());
-            case Event.TransferLeadership transfer -> become(role.transferLeadership(transfer.to()));
+            case Event.TransferLeadership transfer -> role.transferLeadership(transfer.to());
             case Event.PeerUnreachable unreachable -> ifLeading(peers -> peers.onUnreachable(unreachable.peer()));
             case Event.PeerDown down -> onPeerDown(down);
             case Event.SuccessorsRanked ranked -> ifLeading(peers -> peers.setSuccessors(ranked.voters()));

@@ -11,8 +11,8 @@ import java.util.List;
  * One of the roles of §5.1, with its own state and event handlers. Behavior that several roles share is implemented
  * here.
  *
- * <p>Each handler returns the member's next role, which is often the same object. A replaced role object is never
- * reused, so it lives for one term at most.
+ * <p>A handler that can change the role returns the next one, which is often the same object. A replaced role object
+ * is never reused, so it lives for one term at most.
  */
 sealed interface Role permits Follower, Candidate, Leader {
     RaftState state();
@@ -43,15 +43,13 @@ sealed interface Role permits Follower, Candidate, Leader {
     Role onMembershipChanged();
 
     /** Drops the proposal, unless the role knows a leader. */
-    default Role propose(Entry.Type type, List<Payload> payloads) {
+    default void propose(Entry.Type type, List<Payload> payloads) {
         drop(DropReason.NO_LEADER, payloads);
-        return this;
     }
 
     /** Drops the read, unless the role knows a leader. */
-    default Role readIndex(long readId) {
+    default void readIndex(long readId) {
         state().report(new Effect.ReadDropped(readId));
-        return this;
     }
 
     /** Called when this role is replaced. Fails the requests that only this role could have completed. */
@@ -71,11 +69,10 @@ sealed interface Role permits Follower, Candidate, Leader {
     }
 
     /** Fails the transfer unless this member is the leader. */
-    default Role transferLeadership(long to) {
+    default void transferLeadership(long to) {
         if (to != 0) {
             state().report(new Effect.TransferEnded(to, false));
         }
-        return this;
     }
 
     /** Called after a snapshot is installed, which a follower acknowledges to its leader. */
