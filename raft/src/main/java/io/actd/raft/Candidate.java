@@ -11,8 +11,7 @@ import java.util.Map;
  * <p>A pre-candidate only checks whether it could win, so that a member returning from a partition does not disrupt the
  * leader (thesis §9.6). It keeps its term, and has nothing to persist.
  */
-final class Candidate implements Role {
-    private final RaftState state;
+final class Candidate extends Role {
     private final boolean preVote;
     private final boolean leadershipTransfer;
 
@@ -23,7 +22,7 @@ final class Candidate implements Role {
     private int elapsedTicks;
 
     private Candidate(RaftState state, boolean preVote, boolean leadershipTransfer) {
-        this.state = state;
+        super(state);
         this.preVote = preVote;
         this.leadershipTransfer = leadershipTransfer;
         this.electionTimeoutTicks = state.randomElectionTimeout();
@@ -84,7 +83,7 @@ final class Candidate implements Role {
     }
 
     @Override
-    public Role tick() {
+    Role tick() {
         elapsedTicks++;
         if (elapsedTicks >= electionTimeoutTicks) {
             return campaign(); // §5.2: after a split vote, each candidate times out and starts a new election
@@ -96,7 +95,7 @@ final class Candidate implements Role {
     }
 
     @Override
-    public Role onPersisted() {
+    Role onPersisted() {
         if (preVote) {
             return this;
         }
@@ -107,7 +106,7 @@ final class Candidate implements Role {
     }
 
     @Override
-    public Role receive(Message message) {
+    Role receive(Message message) {
         return switch (message) {
             case Message.RequestVoteResponse response ->
                 preVote ? onPreVoteResponse(response) : onVoteResponse(response);
@@ -158,17 +157,12 @@ final class Candidate implements Role {
     }
 
     @Override
-    public Role onMembershipChanged() {
+    Role onMembershipChanged() {
         return state.mayCampaign() ? tallyVotes() : follow(0);
     }
 
     @Override
-    public RaftState state() {
-        return state;
-    }
-
-    @Override
-    public RoleName name() {
+    RoleName name() {
         return preVote ? RoleName.PRE_CANDIDATE : RoleName.CANDIDATE;
     }
 }

@@ -13,14 +13,13 @@ import org.jspecify.annotations.Nullable;
  * The follower role (§5.1): responds to candidates and leaders, forwards client requests to the leader, and campaigns
  * when the leader is silent.
  */
-final class Follower implements Role {
+final class Follower extends Role {
     /** A forwarded read can take three round trips: one to the leader, the heartbeat round in flight, and its own round. */
     private static final int READ_ELECTION_TIMEOUTS = 2;
 
     /** The time that each voter gets to win after the leader has gone down, before the next one campaigns. */
     private static final int TICKS_PER_CANDIDATE = 2;
 
-    private final RaftState state;
     private final ForwardedReads reads;
     private final int electionTimeoutTicks;
     private long leader;
@@ -41,7 +40,7 @@ final class Follower implements Role {
     private Message.@Nullable RequestVote ignoredPreVote;
 
     Follower(RaftState state, long leader, long transferTo) {
-        this.state = state;
+        super(state);
         this.leader = leader;
         this.transferTo = transferTo;
         this.electionTimeoutTicks = state.randomElectionTimeout();
@@ -49,7 +48,7 @@ final class Follower implements Role {
     }
 
     @Override
-    public Role tick() {
+    Role tick() {
         elapsedTicks++;
         reads.tick(READ_ELECTION_TIMEOUTS * state.config().electionTicks()).forEach(this::dropRead);
         // A member without a store lets the others campaign first. It must campaign too, because its log may be the
@@ -67,7 +66,7 @@ final class Follower implements Role {
     }
 
     @Override
-    public Role receive(Message message) {
+    Role receive(Message message) {
         switch (message) {
             case Message.RequestVote request -> {
                 boolean granted = handleVoteRequest(request);
@@ -286,14 +285,14 @@ final class Follower implements Role {
     }
 
     @Override
-    public void onSnapshotInstalled() {
+    void onSnapshotInstalled() {
         if (leader != 0) {
             acknowledgeDurable(leader, state.commitIndex());
         }
     }
 
     @Override
-    public void propose(Entry.Type type, List<Payload> payloads) {
+    void propose(Entry.Type type, List<Payload> payloads) {
         boolean removed =
                 !state.membership().voters().isEmpty() && !state.membership().contains(state.self());
         if (removed) {
@@ -306,7 +305,7 @@ final class Follower implements Role {
     }
 
     @Override
-    public void readIndex(long readId) {
+    void readIndex(long readId) {
         if (leader == 0) {
             dropRead(readId);
         } else {
@@ -331,33 +330,28 @@ final class Follower implements Role {
     }
 
     @Override
-    public void onExit() {
+    void onExit() {
         reportTransferResult(false);
         forgetLeader();
     }
 
     @Override
-    public Role onMembershipChanged() {
+    Role onMembershipChanged() {
         return this;
     }
 
     @Override
-    public RaftState state() {
-        return state;
-    }
-
-    @Override
-    public RoleName name() {
+    RoleName name() {
         return RoleName.FOLLOWER;
     }
 
     @Override
-    public long leader() {
+    long leader() {
         return leader;
     }
 
     @Override
-    public boolean hasCurrentLeader() {
+    boolean hasCurrentLeader() {
         return leader != 0 && elapsedTicks < state.config().electionTicks();
     }
 }

@@ -8,11 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The leader role (§5.3, §8): accepts proposals, replicates the log, advances the commit index and confirms reads. */
-final class Leader implements Role {
+final class Leader extends Role {
     /** A transfer continues for up to this many election timeouts while its target catches up, for example over a narrow link. */
     private static final int MAX_TRANSFER_TIMEOUTS = 4;
 
-    private final RaftState state;
     final Replication replication;
     private final ReadIndexQueue reads = new ReadIndexQueue();
 
@@ -53,7 +52,7 @@ final class Leader implements Role {
     private int ticksSinceRemoval;
 
     private Leader(RaftState state) {
-        this.state = state;
+        super(state);
         this.replication = new Replication(state);
         this.lastAppendedIndex = state.log().lastIndex();
         this.broadcastCommitIndex = state.publishableCommitIndex();
@@ -79,7 +78,7 @@ final class Leader implements Role {
     // ---- time
 
     @Override
-    public Role tick() {
+    Role tick() {
         replication.tick();
         if (isRemoved()) {
             return stepDownAfterRemoval();
@@ -108,7 +107,7 @@ final class Leader implements Role {
     // ---- messages
 
     @Override
-    public Role receive(Message message) {
+    Role receive(Message message) {
         switch (message) {
             case Message.AppendEntriesResponse response -> onAppendResponse(response);
             case Message.HeartbeatResponse response -> {
@@ -161,7 +160,7 @@ final class Leader implements Role {
     // ---- commit
 
     @Override
-    public Role onPersisted() {
+    Role onPersisted() {
         advanceCommit();
         return this;
     }
@@ -211,7 +210,7 @@ final class Leader implements Role {
     // ---- proposals
 
     @Override
-    public void propose(Entry.Type type, List<Payload> payloads) {
+    void propose(Entry.Type type, List<Payload> payloads) {
         onProposal(new Message.ForwardedProposal(state.self(), state.self(), state.currentTerm(), type, payloads));
     }
 
@@ -289,7 +288,7 @@ final class Leader implements Role {
     // ---- reads
 
     @Override
-    public void readIndex(long readId) {
+    void readIndex(long readId) {
         onReadRequest(new ReadIndexQueue.Read(state.self(), readId));
     }
 
@@ -334,7 +333,7 @@ final class Leader implements Role {
     // ---- leadership transfer (thesis §3.10)
 
     @Override
-    public void transferLeadership(long to) {
+    void transferLeadership(long to) {
         if (to == transferTo) {
             return;
         }
@@ -378,7 +377,7 @@ final class Leader implements Role {
     // ---- membership
 
     @Override
-    public Role onMembershipChanged() {
+    Role onMembershipChanged() {
         if (isRemoved()) {
             return this;
         }
@@ -433,14 +432,14 @@ final class Leader implements Role {
      * A transfer in progress may have caused the new term, so the follower reports its result once the winner is known.
      */
     @Override
-    public Follower follow(long leader) {
+    Follower follow(long leader) {
         long awaited = transferTo;
         transferTo = 0;
         return new Follower(state, leader, awaited);
     }
 
     @Override
-    public void onExit() {
+    void onExit() {
         for (ReadIndexQueue.Read read : reads.abortAll()) {
             if (read.from() == state.self()) { // followers drop their reads when they see the new term
                 state.report(new Effect.ReadDropped(read.id()));
@@ -449,28 +448,23 @@ final class Leader implements Role {
     }
 
     @Override
-    public Role campaign() {
+    Role campaign() {
         return this;
     }
 
     @Override
-    public RaftState state() {
-        return state;
-    }
-
-    @Override
-    public RoleName name() {
+    RoleName name() {
         return RoleName.LEADER;
     }
 
     @Override
-    public long leader() {
+    long leader() {
         return state.self();
     }
 
     /** A leader ignores vote requests for later terms. It learns about a new leader from that leader's appends. */
     @Override
-    public boolean hasCurrentLeader() {
+    boolean hasCurrentLeader() {
         return true;
     }
 }

@@ -14,77 +14,80 @@ import java.util.List;
  * <p>A handler that can change the role returns the next one, which is often the same object. A replaced role object
  * is never reused, so it lives for one term at most.
  */
-sealed interface Role permits Follower, Candidate, Leader {
-    RaftState state();
+abstract sealed class Role permits Follower, Candidate, Leader {
+    final RaftState state;
 
-    RoleName name();
+    Role(RaftState state) {
+        this.state = state;
+    }
+
+    abstract RoleName name();
 
     /** The leader of the current term, 0 if unknown. */
-    default long leader() {
+    long leader() {
         return 0;
     }
 
     /** Leader stickiness: true if a leader was in contact within the minimum election timeout (§6, thesis §4.2.3). */
-    default boolean hasCurrentLeader() {
+    boolean hasCurrentLeader() {
         return false;
     }
 
-    Role tick();
+    abstract Role tick();
 
     /** Handles a message of the current term, a pre-vote request, or a granted pre-vote. */
-    Role receive(Message message);
+    abstract Role receive(Message message);
 
     /** Called when entries, a term or a vote have become durable. */
-    default Role onPersisted() {
+    Role onPersisted() {
         return this;
     }
 
     /** Called after a conf change or a snapshot is applied. */
-    Role onMembershipChanged();
+    abstract Role onMembershipChanged();
 
     /** Drops the proposal, unless the role knows a leader. */
-    default void propose(Entry.Type type, List<Payload> payloads) {
+    void propose(Entry.Type type, List<Payload> payloads) {
         drop(DropReason.NO_LEADER, payloads);
     }
 
     /** Drops the read, unless the role knows a leader. */
-    default void readIndex(long readId) {
-        state().report(new Effect.ReadDropped(readId));
+    void readIndex(long readId) {
+        state.report(new Effect.ReadDropped(readId));
     }
 
     /** Called when this role is replaced. Fails the requests that only this role could have completed. */
-    default void onExit() {}
+    void onExit() {}
 
     /** §5.2: starts an election, with a pre-vote if so configured (thesis §9.6). */
-    default Role campaign() {
-        if (!state().mayCampaign() || state().isCampaignPostponed()) {
+    Role campaign() {
+        if (!state.mayCampaign() || state.isCampaignPostponed()) {
             return this;
         }
-        return state().config().preVote() ? Candidate.startPreVote(state()) : Candidate.startElection(state(), false);
+        return state.config().preVote() ? Candidate.startPreVote(state) : Candidate.startElection(state, false);
     }
 
     /** Returns a follower of {@code leader} in the current term; 0 means that the leader is unknown. */
-    default Follower follow(long leader) {
-        return new Follower(state(), leader, 0);
+    Follower follow(long leader) {
+        return new Follower(state, leader, 0);
     }
 
     /** Fails the transfer unless this member is the leader. */
-    default void transferLeadership(long to) {
+    void transferLeadership(long to) {
         if (to != 0) {
-            state().report(new Effect.TransferEnded(to, false));
+            state.report(new Effect.TransferEnded(to, false));
         }
     }
 
     /** Called after a snapshot is installed, which a follower acknowledges to its leader. */
-    default void onSnapshotInstalled() {}
+    void onSnapshotInstalled() {}
 
-    default void drop(DropReason reason, List<Payload> payloads) {
-        state().report(new ProposalDropped(state().self(), reason, payloads));
+    void drop(DropReason reason, List<Payload> payloads) {
+        state.report(new ProposalDropped(state.self(), reason, payloads));
     }
 
     /** Responds to a vote or pre-vote request; returns true if it is granted. */
-    default boolean handleVoteRequest(RequestVote request) {
-        RaftState state = state();
+    boolean handleVoteRequest(RequestVote request) {
         // §5.4.1: deny if the local log is more up-to-date than the candidate's.
         boolean upToDate = request.last().compareTo(state.log().last()) >= 0;
         // §5.2: one vote per term, first come first served. A pre-vote is not binding, but must be for a later term
