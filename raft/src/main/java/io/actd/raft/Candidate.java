@@ -72,14 +72,11 @@ final class Candidate extends Role {
 
     /** §5.2: the member wins with a majority of the current voters, and loses once that is no longer possible. */
     private Role tallyVotes() {
-        var voters = state.membership().voters();
-        int quorum = state.membership().quorum();
-        if (voters.stream().filter(id -> votes.getOrDefault(id, false)).count() >= quorum) {
+        if (state.membership().hasQuorum(id -> votes.getOrDefault(id, false))) {
             return preVote ? startElection(state, false) : Leader.becomeLeader(state);
         }
-        long possible =
-                voters.stream().filter(id -> votes.getOrDefault(id, true)).count();
-        return possible < quorum ? follow(0) : this;
+        boolean canWin = state.membership().hasQuorum(id -> votes.getOrDefault(id, true));
+        return canWin ? this : follow(0);
     }
 
     @Override

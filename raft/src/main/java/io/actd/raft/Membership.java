@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The members of a Raft group. It changes by one member at a time (thesis §4.1), so old and new majorities always
@@ -36,6 +37,11 @@ public record Membership(SortedSet<Long> voters, SortedSet<Long> learners) {
     /** Number of voters that form a majority. */
     public int quorum() {
         return voters.size() / 2 + 1;
+    }
+
+    /** Returns whether a majority of the voters meets the condition. */
+    public boolean hasQuorum(Predicate<Long> condition) {
+        return voters.stream().filter(condition).count() >= quorum();
     }
 
     /** Whether {@code id} counts towards majorities; false for learners and unknown ids. */

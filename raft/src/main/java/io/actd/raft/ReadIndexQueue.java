@@ -58,13 +58,7 @@ final class ReadIndexQueue {
 
     /** True if a majority, including the leader, has confirmed the round in flight. */
     boolean isConfirmed(Membership membership, long self) {
-        if (inFlight.isEmpty()) {
-            return false;
-        }
-        long votes = membership.voters().stream()
-                .filter(voter -> voter == self || confirmed.contains(voter))
-                .count();
-        return votes >= membership.quorum();
+        return !inFlight.isEmpty() && membership.hasQuorum(voter -> voter == self || confirmed.contains(voter));
     }
 
     /**

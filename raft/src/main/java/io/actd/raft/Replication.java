@@ -366,14 +366,11 @@ final class Replication {
 
     /** True if a majority has responded since the last call (thesis §6.2). Resets the peers' activity. */
     boolean checkQuorumActive() {
-        int active = 0;
-        for (long voter : state.membership().voters()) {
+        boolean active = state.membership().hasQuorum(voter -> {
             Progress progress = peers.get(voter);
-            if (voter == state.self() || (progress != null && progress.recentlyActive())) {
-                active++;
-            }
-        }
+            return voter == state.self() || (progress != null && progress.recentlyActive());
+        });
         peers.values().forEach(Progress::resetActivity);
-        return active >= state.membership().quorum();
+        return active;
     }
 }

@@ -129,13 +129,4 @@ public final class PeerConnections {
     public @Nullable Health healthOf(long member) {
         return health.get(member);
     }
-
-    /** How many of these peers have been connected for at least {@code minNanos}. */
-    public int countConnected(Set<Long> peers, long minNanos) {
-        int connected = 0;
-        for (long peer : peers) {
-            if (connectedNanos(peer) >= minNanos) connected++;
-        }
-        return connected;
-    }
 }

@@ -5,9 +5,7 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.Member;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,10 +69,9 @@ public record ReconfigurationChecks(long self, PeerConnections connections) {
     }
 
     /** Counts the healthy voters, including this member if it is one. */
-    private int healthy(List<Member> voters) {
-        Set<Long> others = new HashSet<>();
-        for (var voter : voters) others.add(voter.getID());
-        int own = others.remove(self) ? 1 : 0;
-        return own + connections.countConnected(others, HEALTHY_NANOS);
+    private long healthy(List<Member> voters) {
+        return voters.stream()
+                .filter(voter -> voter.getID() == self || connections.connectedNanos(voter.getID()) >= HEALTHY_NANOS)
+                .count();
     }
 }

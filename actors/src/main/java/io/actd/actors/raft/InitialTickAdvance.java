@@ -1,5 +1,6 @@
 package io.actd.actors.raft;
 
+import com.google.common.collect.Sets;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.raft.Membership;
@@ -50,7 +51,8 @@ final class InitialTickAdvance {
     int ticksToSkip(RaftStatus status, Membership membership) {
         if (ticksLeft == 0) return 0;
         ticksLeft = status.hasLeader() ? 0 : ticksLeft - 1;
-        if (status.hasLeader() || connections.countConnected(membership.voters(), 0) < MIN_PEERS) return 0;
+        var connected = Sets.filter(membership.voters(), connections::isConnected);
+        if (status.hasLeader() || connected.size() < MIN_PEERS) return 0;
         ticksLeft = 0;
         log.atInfo()
                 .addKeyValue("local-member-id", Long.toHexString(self))

@@ -4,7 +4,6 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.protocol.EtcdError;
 import io.actd.raft.Membership;
-import java.util.HashSet;
 
 /**
  * Chooses the error for a proposal that was not applied within the request timeout, by its likely cause (spec errors.md
@@ -37,14 +36,8 @@ final class TimeoutClassifier {
         if (beforeLeader > 0 && beforeLeader < leaderFailureNanos) return EtcdError.TIMEOUT_LEADER_FAIL;
         long age = nowNanos - receivedNanos;
         boolean connected = status.isLeader()
-                ? connectedToQuorum(age, membership)
+                ? membership.hasQuorum(voter -> voter == self || connections.connectedNanos(voter) >= age)
                 : connections.connectedNanos(status.leader()) >= age;
         return connected ? EtcdError.TIMEOUT : EtcdError.TIMEOUT_CONNECTION_LOST;
-    }
-
-    private boolean connectedToQuorum(long forNanos, Membership membership) {
-        var peers = new HashSet<>(membership.voters());
-        int selfVote = peers.remove(self) ? 1 : 0;
-        return selfVote + connections.countConnected(peers, forNanos) >= membership.quorum();
     }
 }
