@@ -13,7 +13,6 @@ import io.actd.raft.Membership;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.range.ResponseHeaders;
 import io.actd.statemachine.snapshot.StoreDirectories;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,7 +80,7 @@ record StoreOpener(
     }
 
     private boolean isAlone(Membership membership) {
-        return membership.voters().equals(Set.of(log.metadata().memberId()));
+        return membership.isLoneVoter(log.metadata().memberId());
     }
 
     private StateMachine.Options options() {

@@ -314,7 +314,7 @@ final class Leader extends Role {
                 return;
             }
             long round = reads.start(state.commitIndex());
-            if (!state.isLoneVoter()) {
+            if (!state.membership().isLoneVoter(state.self())) {
                 replication.heartbeatVoters(round);
                 return;
             }

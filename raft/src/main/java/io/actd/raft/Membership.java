@@ -49,6 +49,11 @@ public record Membership(SortedSet<Long> voters, SortedSet<Long> learners) {
         return voters.contains(id);
     }
 
+    /** Returns whether that member is the only voter, so that its disk alone is a majority. */
+    public boolean isLoneVoter(long id) {
+        return voters.size() == 1 && isVoter(id);
+    }
+
     /** Whether {@code id} is a voter or a learner. */
     public boolean contains(long id) {
         return voters.contains(id) || learners.contains(id);

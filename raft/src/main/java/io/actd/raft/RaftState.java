@@ -159,11 +159,6 @@ final class RaftState {
         return membership.isVoter(self());
     }
 
-    /** True if this member is the only voter, so that its disk alone is a majority. */
-    boolean isLoneVoter() {
-        return membership.voters().size() == 1 && isVoter();
-    }
-
     /**
      * §5.2: randomized for each role, so that split votes are rare. At most 1.7 election timeouts rather than 2,
      * because competing pre-votes are settled by id and the longest timeout determines the slowest failovers.

@@ -90,10 +90,8 @@ public final class ClusterInfoService {
      * An unapplied conf change may be the one that the requesting process waits for.
      */
     private static boolean needsPeers(MemberApi waiting) {
-        var voters = waiting.state().membership().voters();
-        boolean alone = voters.size() == 1 && voters.contains(waiting.memberId());
         return !waiting.state().members().all().isEmpty()
-                && !alone
+                && !waiting.state().membership().isLoneVoter(waiting.memberId())
                 && waiting.state().appliedIndex() >= waiting.status().commitIndex();
     }
 }

@@ -202,8 +202,7 @@ final class RaftDriver {
 
     /** A single voter need not wait for an election timeout (spec OP-31). */
     private void campaignIfAlone() {
-        var voters = raft().membership().voters();
-        if (voters.size() == 1 && voters.contains(dependencies.memberId()) && raft().leader() == 0) {
+        if (raft().membership().isLoneVoter(dependencies.memberId()) && raft().leader() == 0) {
             feed(new Event.Campaign());
         }
     }
