@@ -50,7 +50,7 @@ final class Follower extends Role {
     @Override
     Role tick() {
         elapsedTicks++;
-        reads.tick(READ_ELECTION_TIMEOUTS * state.config().electionTicks()).forEach(this::dropRead);
+        reads.tick(READ_ELECTION_TIMEOUTS * state.config().electionTicks(), this::dropRead);
         // A member without a store lets the others campaign first. It must campaign too, because its log may be the
         // longest. Without pre-votes it cannot wait, because each of their attempts would restart its timer.
         boolean waits = state.isStoreLost() && state.config().preVote();
@@ -319,7 +319,7 @@ final class Follower extends Role {
 
     private void forgetLeader() {
         leader = 0;
-        reads.abortAll().forEach(this::dropRead);
+        reads.abortAll(this::dropRead);
     }
 
     private void reportTransferResult(boolean completed) {

@@ -1,9 +1,8 @@
 package io.actd.raft;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class ForwardedReads {
     private record PendingRead(long readId, long atTick) {}
 
-    private final Map<Long, PendingRead> byNumber = new LinkedHashMap<>();
+    private final SequencedMap<Long, PendingRead> byNumber = new LinkedHashMap<>();
     private long nextNumber;
     private long ticks;
 
@@ -38,26 +37,17 @@ final class ForwardedReads {
         return read == null ? null : read.readId();
     }
 
-    /** Advances one tick, then removes and returns the reads that have waited for {@code timeoutTicks}. */
-    List<Long> tick(int timeoutTicks) {
+    /** Advances one tick, and drops the reads that have waited for {@code timeoutTicks}. */
+    void tick(int timeoutTicks, LongConsumer onDropped) {
         ticks++;
-        List<Long> expired = new ArrayList<>();
-        var oldestFirst = byNumber.values().iterator();
-        while (oldestFirst.hasNext()) {
-            PendingRead read = oldestFirst.next();
-            if (ticks - read.atTick() < timeoutTicks) {
-                break;
-            }
-            expired.add(read.readId());
-            oldestFirst.remove();
+        while (!byNumber.isEmpty() && ticks - byNumber.firstEntry().getValue().atTick() >= timeoutTicks) {
+            onDropped.accept(byNumber.pollFirstEntry().getValue().readId());
         }
-        return expired;
     }
 
-    /** Removes all reads and returns their ids. */
-    List<Long> abortAll() {
-        List<Long> all = byNumber.values().stream().map(PendingRead::readId).toList();
+    /** Drops all reads. */
+    void abortAll(LongConsumer onDropped) {
+        byNumber.values().forEach(read -> onDropped.accept(read.readId()));
         byNumber.clear();
-        return all;
     }
 }
