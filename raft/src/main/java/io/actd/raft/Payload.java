@@ -16,19 +16,8 @@ public interface Payload {
     Payload EMPTY = new Raw(new byte[0]);
 
     /** A payload without a decoded form, compared by content. */
-    final class Raw implements Payload {
-        private final byte[] bytes;
-
-        /** Wraps {@code bytes} without copying them. */
-        public Raw(byte[] bytes) {
-            this.bytes = bytes;
-        }
-
-        @Override
-        public byte[] bytes() {
-            return bytes;
-        }
-
+    @SuppressWarnings("ArrayRecordComponent") // equals and hashCode use the content
+    record Raw(byte[] bytes) implements Payload {
         @Override
         public boolean equals(Object other) {
             return other instanceof Raw raw && Arrays.equals(bytes, raw.bytes);

@@ -339,9 +339,4 @@ final class Progress {
     boolean tickInstallTimeout(int timeoutTicks) {
         return delivered != null && ++ticksSinceDelivery >= timeoutTicks;
     }
-
-    @Override
-    public String toString() {
-        return mode + " match=" + matchIndex + " next=" + nextIndex;
-    }
 }
