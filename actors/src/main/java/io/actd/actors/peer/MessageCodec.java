@@ -64,14 +64,7 @@ final class MessageCodec {
                         .setLast(m.last())
                         .setData(m.bytes())
                         .setTotalBytes(m.totalBytes()));
-            case PeerMessage.SnapshotAck m ->
-                out.setSnapshotAck(PeerProto.SnapshotAck.newBuilder()
-                        .setTransferId(m.transferId())
-                        .setNextSeq(m.nextSeq())
-                        .setComplete(m.complete())
-                        .setError(m.failure())
-                        .setResumeAfter(m.resumeAfter())
-                        .setAcceptsCheckpoint(m.acceptsCheckpoint()));
+            case PeerMessage.SnapshotAck m -> out.setSnapshotAck(m.body());
             case LeaderRequest m -> out.setLeaderRequest(encode(m));
             case PeerMessage.LeaderResponse m -> out.setLeaderResponse(encode(m));
             case PeerMessage.LeaderBatch m -> {
@@ -263,18 +256,7 @@ final class MessageCodec {
                         m.getData(),
                         m.getTotalBytes());
             }
-            case SNAPSHOT_ACK -> {
-                var m = in.getSnapshotAck();
-                yield new PeerMessage.SnapshotAck(
-                        from,
-                        to,
-                        m.getTransferId(),
-                        m.getNextSeq(),
-                        m.getComplete(),
-                        m.getError(),
-                        m.getResumeAfter(),
-                        m.getAcceptsCheckpoint());
-            }
+            case SNAPSHOT_ACK -> new PeerMessage.SnapshotAck(from, to, in.getSnapshotAck());
             case LEADER_REQUEST ->
                 new LeaderRequest(from, to, in.getLeaderRequest().getId(), decode(in.getLeaderRequest()));
             case LEADER_RESPONSE -> decode(in.getLeaderResponse(), from, to);

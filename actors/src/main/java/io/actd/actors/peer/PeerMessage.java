@@ -103,25 +103,8 @@ public sealed interface PeerMessage {
     /** Maximum size of the data in a {@link SnapshotChunk}. */
     int MAX_CHUNK_BYTES = 1 << 20;
 
-    /**
-     * Acknowledges snapshot chunks to their sender.
-     *
-     * @param nextSeq the chunk that the receiver expects next
-     * @param complete whether the whole snapshot has arrived, was verified and is durable
-     * @param failure why the transfer was aborted; empty otherwise
-     * @param resumeAfter the key of the newest revision that the receiver has from an interrupted transfer; empty if none
-     * @param acceptsCheckpoint false for a receiver of release 0.3.0
-     */
-    record SnapshotAck(
-            long from,
-            long to,
-            long transferId,
-            long nextSeq,
-            boolean complete,
-            String failure,
-            ByteString resumeAfter,
-            boolean acceptsCheckpoint)
-            implements PeerMessage {}
+    /** Acknowledges snapshot chunks to their sender. */
+    record SnapshotAck(long from, long to, PeerProto.SnapshotAck body) implements PeerMessage {}
 
     /** Signals that the sender is alive, to members that get no other messages from it. */
     record Alive(long from, long to, PeerProto.Alive body) implements PeerMessage {}

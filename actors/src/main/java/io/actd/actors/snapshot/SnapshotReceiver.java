@@ -8,6 +8,7 @@ import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.ProgressReporter;
 import io.actd.protocol.ByteSizes;
+import io.actd.protocol.peer.PeerProto;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.snapshot.CorruptSnapshotException;
 import io.actd.statemachine.snapshot.SnapshotRestorer;
@@ -284,13 +285,15 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     }
 
     private void sendAck(SnapshotChunk chunk, long nextSeq, boolean finished, String failure) {
-        long self = dependencies.self().memberId();
+        var ack = PeerProto.SnapshotAck.newBuilder()
+                .setTransferId(chunk.transferId())
+                .setNextSeq(nextSeq)
+                .setComplete(finished)
+                .setError(failure)
+                .setAcceptsCheckpoint(true);
         var kept = current != null && current.contains(chunk) ? current.restorer.resumeAfter() : null;
-        var resumeAfter = kept == null ? ByteString.EMPTY : ByteString.copyFrom(kept);
-        dependencies
-                .peers()
-                .send(new SnapshotAck(
-                        self, chunk.from(), chunk.transferId(), nextSeq, finished, failure, resumeAfter, true));
+        if (kept != null) ack.setResumeAfter(ByteString.copyFrom(kept));
+        dependencies.peers().send(new SnapshotAck(dependencies.self().memberId(), chunk.from(), ack.build()));
     }
 
     // ---- opening

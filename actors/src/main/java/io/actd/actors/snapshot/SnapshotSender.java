@@ -2,9 +2,9 @@ package io.actd.actors.snapshot;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.actors.api.LogMemory;
-import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.persistence.environment.ProgressReporter;
+import io.actd.protocol.peer.PeerProto.SnapshotAck;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.snapshot.SnapshotEncoder;
 import java.io.UncheckedIOException;
@@ -196,20 +196,21 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     }
 
     private Behavior<Command> onAcknowledged(SnapshotAck ack) {
-        if (ack.transferId() != transferId) return this;
-        if (failed) return ack.failure().isEmpty() ? this : backOff();
-        if (!ack.failure().isEmpty()) return fail(ack.failure());
-        if (ack.complete()) {
+        if (ack.getTransferId() != transferId) return this;
+        if (failed) return ack.getError().isEmpty() ? this : backOff();
+        if (!ack.getError().isEmpty()) return fail(ack.getError());
+        if (ack.getComplete()) {
             log("sent database snapshot", ""); // spec OP-89
             return reportAndStop(true);
         }
         lastAckNanos = now();
         // The receiver requests chunks that it has already acknowledged, so it has restarted.
-        if (ack.nextSeq() == 0 && nextSeq > inFlight.size() + lost.size()) return fail("receiver restarted");
-        if (ack.acceptsCheckpoint()) encoder.includeCheckpoint();
-        if (!ack.resumeAfter().isEmpty()) encoder.resumeAfter(ack.resumeAfter().toByteArray());
+        if (ack.getNextSeq() == 0 && nextSeq > inFlight.size() + lost.size()) return fail("receiver restarted");
+        if (ack.getAcceptsCheckpoint()) encoder.includeCheckpoint();
+        if (!ack.getResumeAfter().isEmpty())
+            encoder.resumeAfter(ack.getResumeAfter().toByteArray());
         for (var chunks : List.of(inFlight, lost)) {
-            while (!chunks.isEmpty() && chunks.getFirst().seq() < ack.nextSeq()) {
+            while (!chunks.isEmpty() && chunks.getFirst().seq() < ack.getNextSeq()) {
                 chunks.removeFirst();
                 var sent = sentNanos.poll();
                 boolean slow = sent != null

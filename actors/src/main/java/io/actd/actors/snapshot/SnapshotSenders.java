@@ -78,8 +78,8 @@ public final class SnapshotSenders<C> {
     /** Forwards a receiver's acknowledgement to its sender, or drops it if that transfer has finished. */
     public void onAck(SnapshotAck ack) {
         var transfer = running.get(ack.from());
-        if (transfer != null && transfer.transferId() == ack.transferId()) {
-            transfer.sender().tell(new SnapshotSender.Acknowledged(ack));
+        if (transfer != null && transfer.transferId() == ack.body().getTransferId()) {
+            transfer.sender().tell(new SnapshotSender.Acknowledged(ack.body()));
         }
     }
 

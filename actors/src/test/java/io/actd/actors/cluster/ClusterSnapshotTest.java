@@ -99,7 +99,7 @@ class ClusterSnapshotTest {
         leaveFarBehind(cluster, follower);
         var arrived = new AtomicBoolean();
         cluster.network.drop(message -> {
-            if (message instanceof SnapshotAck ack && ack.nextSeq() == HALF) arrived.set(true);
+            if (message instanceof SnapshotAck ack && ack.body().getNextSeq() == HALF) arrived.set(true);
             return message instanceof SnapshotChunk chunk && chunk.seq() >= HALF;
         });
         TestCluster.await("half of the snapshot", arrived::get);
@@ -200,7 +200,10 @@ class ClusterSnapshotTest {
             boolean ofTheLog = WalFailpoints.ALL.contains(failpoint);
             if (!ofTheLog) arm.run();
             countChunks(cluster, message -> {
-                if (ofTheLog && !crashed.get() && message instanceof SnapshotAck ack && ack.complete()) arm.run();
+                if (ofTheLog
+                        && !crashed.get()
+                        && message instanceof SnapshotAck ack
+                        && ack.body().getComplete()) arm.run();
                 return false;
             });
             TestCluster.await("died at " + failpoint, crashed::get);

@@ -152,7 +152,8 @@ class DiskShortageTest {
         full.volume.freeMib = 270;
         var rejections = new ConcurrentHashMap<Long, Integer>();
         cluster.network.drop(message -> {
-            if (message instanceof PeerMessage.SnapshotAck ack) rejections.merge(ack.transferId(), 1, Integer::sum);
+            if (message instanceof PeerMessage.SnapshotAck ack)
+                rejections.merge(ack.body().getTransferId(), 1, Integer::sum);
             return false;
         });
         awaitShortage(full, "its disk has no room for a snapshot, and it needs 12 MB more");

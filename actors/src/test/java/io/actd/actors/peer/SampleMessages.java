@@ -63,8 +63,24 @@ final class SampleMessages {
         return Stream.of(
                 new PeerMessage.SnapshotChunk(1, 2, 55, METADATA, 3, true, ByteString.copyFromUtf8("slice"), 20L << 30),
                 new PeerMessage.SnapshotChunk(1, 2, 55, SnapshotMetadata.NONE, 0, false, ByteString.EMPTY, 0),
-                new PeerMessage.SnapshotAck(1, 2, 55, 4, true, "", ByteString.copyFromUtf8("revision"), true),
-                new PeerMessage.SnapshotAck(1, 2, 55, 2, false, "no space left, größer", ByteString.EMPTY, false),
+                new PeerMessage.SnapshotAck(
+                        1,
+                        2,
+                        PeerProto.SnapshotAck.newBuilder()
+                                .setTransferId(55)
+                                .setNextSeq(4)
+                                .setComplete(true)
+                                .setResumeAfter(ByteString.copyFromUtf8("revision"))
+                                .setAcceptsCheckpoint(true)
+                                .build()),
+                new PeerMessage.SnapshotAck(
+                        1,
+                        2,
+                        PeerProto.SnapshotAck.newBuilder()
+                                .setTransferId(55)
+                                .setNextSeq(2)
+                                .setError("no space left, größer")
+                                .build()),
                 new PeerMessage.Leaving(1, 2, PeerProto.Leaving.getDefaultInstance()),
                 new PeerMessage.Leaving(
                         1,

@@ -52,7 +52,8 @@ class SnapshotTransferTest {
             var maxInFlight = new AtomicLong();
             fixture.injectFaults(message -> {
                 if (message instanceof SnapshotChunk chunk) sent.accumulateAndGet(chunk.seq(), Math::max);
-                if (message instanceof SnapshotAck ack) wanted.accumulateAndGet(ack.nextSeq(), Math::max);
+                if (message instanceof SnapshotAck ack)
+                    wanted.accumulateAndGet(ack.body().getNextSeq(), Math::max);
                 maxInFlight.accumulateAndGet(sent.get() + 1 - wanted.get(), Math::max);
                 return List.of(message);
             });
@@ -143,7 +144,7 @@ class SnapshotTransferTest {
         try (var fixture = new SnapshotTransferFixture(restarts ? FAST : SHORT_TIMEOUT)) {
             var reached = new CountDownLatch(1);
             fixture.injectFaults(message -> {
-                if (message instanceof SnapshotAck ack && ack.nextSeq() == 180) reached.countDown();
+                if (message instanceof SnapshotAck ack && ack.body().getNextSeq() == 180) reached.countDown();
                 return message instanceof SnapshotChunk chunk && chunk.seq() >= 180 ? List.of() : List.of(message);
             });
             fixture.write(40, 1000); // 210 chunks

@@ -16,7 +16,8 @@ final class MessageText {
                     case PeerMessage.Raft raft -> digest(raft.message());
                     case PeerMessage.SnapshotChunk chunk ->
                         mix(101, chunk.metadata().index(), chunk.seq());
-                    case PeerMessage.SnapshotAck ack -> mix(102, ack.nextSeq(), ack.complete() ? 1 : 0);
+                    case PeerMessage.SnapshotAck ack ->
+                        mix(102, ack.body().getNextSeq(), ack.body().getComplete() ? 1 : 0);
                     case PeerMessage.Alive alive -> 103;
                     case PeerMessage.Probe probe -> 122;
                     case PeerMessage.Leaving leaving -> 106;
@@ -86,7 +87,8 @@ final class MessageText {
                         "SnapshotChunk " + chunk.metadata().index() + " #" + chunk.seq()
                                 + (chunk.last() ? " last" : "");
                     case PeerMessage.SnapshotAck ack ->
-                        "SnapshotAck #" + ack.nextSeq() + (ack.complete() ? " complete" : "") + ack.failure();
+                        "SnapshotAck #" + ack.body().getNextSeq() + (ack.body().getComplete() ? " complete" : "")
+                                + ack.body().getError();
                     case PeerMessage.Alive alive -> "Alive";
                     case PeerMessage.Probe probe -> "Probe " + probe.paddingBytes();
                     case PeerMessage.Leaving leaving -> "Leaving";
