@@ -305,15 +305,7 @@ final class MemberFacade implements MemberApi {
         var error =
                 checks == null ? null : checks.check(change, state().members().all());
         if (error != null) callback.complete(Outcome.failure(error));
-        else
-            submitControlRequest(
-                    callback, requestId -> new RaftNode.ChangeMembers(withLearnerLimit(change), requestId));
-    }
-
-    private MemberChange withLearnerLimit(MemberChange change) {
-        return change instanceof MemberChange.Add add
-                ? new MemberChange.Add(add.member(), config.reconfiguration().maxLearners())
-                : change;
+        else submitControlRequest(callback, requestId -> new RaftNode.ChangeMembers(change, requestId));
     }
 
     @Override

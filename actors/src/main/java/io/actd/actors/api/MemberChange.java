@@ -13,10 +13,12 @@ public sealed interface MemberChange {
     /**
      * Encodes this change as the data of a conf change entry, whose result completes request {@code requestId} (spec
      * FM-19).
+     *
+     * @param maxLearners limit on the number of learners after an {@link Add} (spec M-5)
      */
-    default byte[] toEntryData(long requestId) {
+    default byte[] toEntryData(long requestId, int maxLearners) {
         return switch (this) {
-            case Add(var member, int maxLearners) -> ConfChanges.add(requestId, member, maxLearners);
+            case Add(var member) -> ConfChanges.add(requestId, member, maxLearners);
             case Replace(long memberId, var replacement) -> ConfChanges.replace(requestId, memberId, replacement);
             case Bind(long memberId, long disk) -> ConfChanges.bind(requestId, memberId, disk);
             case Promote(long memberId) -> ConfChanges.promote(requestId, memberId);
@@ -30,15 +32,8 @@ public sealed interface MemberChange {
      * Adds a voter, or a learner if {@code member} is one.
      *
      * @param member id, peer URLs and whether it is a learner (spec M-3)
-     * @param maxLearners limit on the number of learners, including this one (spec M-5); 0 until the proposing member
-     *     sets it
      */
-    record Add(Member member, int maxLearners) implements MemberChange {
-        /** Creates the change without a learner limit, which the proposing member fills in. */
-        public Add(Member member) {
-            this(member, 0);
-        }
-
+    record Add(Member member) implements MemberChange {
         @Override
         public long memberId() {
             return member.getID();

@@ -69,7 +69,8 @@ final class ClientRequests {
     }
 
     void addConfChange(RaftNode.ChangeMembers change) {
-        changes.add(ConfChangeProposal.local(change, nanoTime()));
+        int maxLearners = dependencies.config().reconfiguration().maxLearners();
+        changes.add(ConfChangeProposal.local(change, maxLearners, nanoTime()));
     }
 
     /** Takes the next membership change; null if there is none or it was rejected. */
