@@ -286,15 +286,15 @@ final class RaftDriver {
 
     private void onPersisted(long batchId) {
         var batch = wal.onPersisted(batchId);
-        batch.thenSend().forEach(role::send);
-        if (batch.saved() != null) compactor.onSaved(batch.saved());
-        if (batch.restart() != null) {
-            compactor.onLogStart(batch.restart());
-            feed(installer.onPersisted(batch.restart()));
+        batch.thenSend.forEach(role::send);
+        if (batch.snapshot != null) compactor.onSaved(batch.snapshot);
+        if (batch.snapshot != null && batch.restarts) {
+            compactor.onLogStart(batch.snapshot);
+            feed(installer.onPersisted(batch.snapshot));
         }
-        if (!batch.lastIds().isEmpty())
-            dependencies.metrics().persisted(batch.lastIds().getLast().index());
-        for (var last : batch.lastIds()) feed(new Event.Persisted(last));
+        if (!batch.lastIds.isEmpty())
+            dependencies.metrics().persisted(batch.lastIds.getLast().index());
+        for (var last : batch.lastIds) feed(new Event.Persisted(last));
     }
 
     void onApplied(Applier.AppliedTo applied) {

@@ -23,24 +23,14 @@ import org.jspecify.annotations.Nullable;
  * Messages that depend on a batch are held until it is durable.
  */
 final class WalQueue {
-    /**
-     * A batch that is being written.
-     *
-     * @param lastIds the last entry id of each {@link Effect.Persist} in the batch, reported to the Raft core once it
-     *     is durable
-     * @param thenSend messages to send once it is durable
-     * @param saved the snapshot metadata written with it, null if none
-     * @param restart the same metadata if the log restarts after that snapshot, otherwise null
-     */
-    record InFlightBatch(
-            List<EntryId> lastIds,
-            List<Message> thenSend,
-            @Nullable SnapshotMetadata saved,
-            @Nullable SnapshotMetadata restart) {}
-
-    private static final class BatchBuilder {
+    /** The records of one write, and what waits for them. It no longer changes once it is being written. */
+    static final class Batch {
         final List<Entry> entries;
+
+        /** The last entry id of each {@link Effect.Persist}, reported to the Raft core once the batch is durable. */
         final List<EntryId> lastIds = new ArrayList<>();
+
+        /** Messages to send once the batch is durable. */
         final List<Message> thenSend = new ArrayList<>();
 
         @Nullable
@@ -52,10 +42,12 @@ final class WalQueue {
         /** Peers may still need entries from this index on to be read from disk. */
         long keepFromIndex = Long.MAX_VALUE;
 
+        /** Whether the log restarts after {@link #snapshot}. */
         boolean restarts;
+
         boolean mustSync;
 
-        BatchBuilder(int expectedEntries) {
+        Batch(int expectedEntries) {
             entries = new ArrayList<>(expectedEntries);
         }
 
@@ -63,22 +55,18 @@ final class WalQueue {
             return entries.isEmpty() && lastIds.isEmpty() && hardState == null && snapshot == null;
         }
 
-        WalBatch batch() {
+        WalBatch records() {
             return new WalBatch(entries, hardState, snapshot, true, keepFromIndex);
-        }
-
-        InFlightBatch inFlight() {
-            return new InFlightBatch(lastIds, thenSend, snapshot, restarts ? snapshot : null);
         }
     }
 
     private final ActorRef<WalWriter.Append> writer;
     private final OperationTimer timer;
     /** Batches to write separately, before the open one. */
-    private final Deque<BatchBuilder> sealed = new ArrayDeque<>();
+    private final Deque<Batch> sealed = new ArrayDeque<>();
 
-    private BatchBuilder open = new BatchBuilder(0);
-    private @Nullable InFlightBatch inFlight;
+    private Batch open = new Batch(0);
+    private @Nullable Batch inFlight;
     private long batchId;
     /** The latest hard state, written or queued. */
     private HardState hardState = HardState.ZERO;
@@ -152,12 +140,12 @@ final class WalQueue {
         if (!open.isEmpty()) sealed.add(open);
         restartIndex = snapshot.index();
         hardState = withMinCommitIndex(hardState, restartIndex);
-        var restart = new BatchBuilder(0);
+        var restart = new Batch(0);
         restart.snapshot = snapshot;
         restart.hardState = hardState;
         restart.restarts = true;
         sealed.add(restart);
-        open = new BatchBuilder(0);
+        open = new Batch(0);
     }
 
     long bytesSinceSnapshot() {
@@ -177,15 +165,15 @@ final class WalQueue {
         if (next == null) {
             if (!open.mustSync) return;
             next = open;
-            open = new BatchBuilder(next.entries.size());
+            open = new Batch(next.entries.size());
         }
-        inFlight = next.inFlight();
+        inFlight = next;
         timer.start();
-        writer.tell(new WalWriter.Append(next.batch(), ++batchId));
+        writer.tell(new WalWriter.Append(next.records(), ++batchId));
     }
 
     /** Completes and returns the in-flight batch, and sends the next. */
-    InFlightBatch onPersisted(long persistedBatchId) {
+    Batch onPersisted(long persistedBatchId) {
         var done = inFlight;
         Invariant.check(done != null && persistedBatchId == batchId, "one-batch-in-flight", persistedBatchId, batchId);
         timer.stop();

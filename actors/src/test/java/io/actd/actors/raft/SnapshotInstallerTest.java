@@ -67,9 +67,7 @@ class SnapshotInstallerTest {
         assertNull(installer.onOpenResponse(new SnapshotReceiver.Opened(metadata(100), store)));
         assertEquals(metadata(100), writer.receiveMessage().batch().snapshot());
         assertTrue(applier.getAllReceived().isEmpty());
-        assertEquals(
-                new Event.SnapshotInstalled(metadata(100)),
-                installer.onPersisted(log.onPersisted(1).restart()));
+        assertEquals(new Event.SnapshotInstalled(metadata(100)), installer.onPersisted(log.onPersisted(1).snapshot));
         assertEquals(new Applier.Install(store), applier.receiveMessage());
     }
 

@@ -1,7 +1,7 @@
 package io.actd.actors.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.api.OperationTimer;
@@ -52,7 +52,7 @@ class WalQueueTest {
         var second = written();
         assertEquals(3, second.entries().size());
         assertEquals(new HardState(3, 0, 2), second.hardState());
-        assertEquals(2, queue.onPersisted(2).lastIds().size());
+        assertEquals(2, queue.onPersisted(2).lastIds.size());
     }
 
     // Figure 2: updated on stable storage before responding.
@@ -62,7 +62,7 @@ class WalQueueTest {
         queue.add(new Effect.Persist(new HardState(4, 2, 0), List.of(), new EntryId(3, 0), true, List.of(vote)));
         queue.writeNext();
         assertEquals(new HardState(4, 2, 0), written().hardState());
-        assertEquals(List.of(vote), queue.onPersisted(1).thenSend());
+        assertEquals(List.of(vote), queue.onPersisted(1).thenSend);
     }
 
     @Test
@@ -70,7 +70,7 @@ class WalQueueTest {
         var acks = List.of(ack(3, 1), ack(3, 2), ack(4, 2), ack(4, 3));
         for (var ack : acks) queue.add(new Effect.Persist(null, List.of(), EntryId.ZERO, true, List.of(ack)));
         queue.writeNext();
-        assertEquals(List.of(ack(3, 2), ack(4, 3)), queue.onPersisted(1).thenSend());
+        assertEquals(List.of(ack(3, 2), ack(4, 3)), queue.onPersisted(1).thenSend);
     }
 
     private static Message ack(long term, long index) {
@@ -88,12 +88,14 @@ class WalQueueTest {
         assertEquals(5, written().entries().size());
         queue.onPersisted(1);
         assertEquals(5, written().entries().size());
-        assertNull(queue.onPersisted(2).restart());
+        assertFalse(queue.onPersisted(2).restarts);
         var restart = written();
         assertEquals(List.of(), restart.entries());
         assertEquals(SNAPSHOT, restart.snapshot());
         assertEquals(new HardState(3, 1, 100), restart.hardState());
-        assertEquals(SNAPSHOT, queue.onPersisted(3).restart());
+        var persisted = queue.onPersisted(3);
+        assertTrue(persisted.restarts);
+        assertEquals(SNAPSHOT, persisted.snapshot);
         assertEquals(2, written().entries().size());
     }
 
