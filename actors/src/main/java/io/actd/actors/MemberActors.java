@@ -39,6 +39,7 @@ import io.actd.actors.wal.WalReader;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchSettings;
 import io.actd.persistence.environment.DiskSpace;
+import io.actd.persistence.environment.Environment;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.raft.RaftConfig;
 import io.actd.statemachine.cluster.ConfChanges;
@@ -73,6 +74,7 @@ final class MemberActors {
     private final ActorRef<Member.Command> guardian;
     private final MemberConfig config;
     private final MemberDependencies dependencies;
+    private final Environment environment;
     private final MemberFiles files;
 
     private final PeerIdentity identity;
@@ -104,6 +106,7 @@ final class MemberActors {
         this.guardian = context.getSelf();
         this.config = config;
         this.dependencies = dependencies;
+        this.environment = dependencies.environment();
         this.files = files;
         this.facade = facade;
         this.shutdown =
@@ -111,7 +114,6 @@ final class MemberActors {
 
         this.identity =
                 new PeerIdentity(files.disk().incarnation().id(), config.self().getID());
-        var environment = dependencies.environment();
         var metrics = dependencies.metrics();
         this.walTimer = new OperationTimer(environment.clock());
         this.flushTimer = new OperationTimer(environment.clock());
@@ -169,7 +171,6 @@ final class MemberActors {
                 corruptionChecker,
                 repairer,
                 spawnHealthMonitor(raftNode),
-                queries,
                 peerList::introduce,
                 startMembershipController()));
         var storage = new SpaceMonitor.Storage(environment.disk(), files.wal(), flusher, snapshots.room());
@@ -188,7 +189,7 @@ final class MemberActors {
                 facade,
                 config,
                 peers,
-                dependencies.environment(),
+                environment,
                 walTimer,
                 flushTimer,
                 voters -> raftNode.tell(new RaftNode.SuccessorsRanked(voters)),
@@ -218,10 +219,7 @@ final class MemberActors {
     }
 
     private WatchSettings watchSettings() {
-        return WatchSettings.of(
-                config.watchProgressInterval(),
-                config.maxRequestBytes(),
-                dependencies.environment().memory());
+        return WatchSettings.of(config.watchProgressInterval(), config.maxRequestBytes(), environment.memory());
     }
 
     private <T> ActorRef<T> spawnRestarting(Behavior<T> behavior, String name) {
@@ -229,27 +227,22 @@ final class MemberActors {
     }
 
     private <T> ActorRef<T> spawnRestarting(Behavior<T> behavior, String name, Props props) {
-        return context.spawn(
-                Supervision.restartOnFailure(
-                        behavior, dependencies.environment().failpoints()),
-                name,
-                props);
+        return context.spawn(Supervision.restartOnFailure(behavior, environment.failpoints()), name, props);
     }
 
     private <T> ActorRef<T> spawnCritical(Behavior<T> behavior, String name, Props props) {
-        return context.spawn(
-                Supervision.stopOnFailure(behavior, dependencies.environment().failpoints()), name, props);
+        return context.spawn(Supervision.stopOnFailure(behavior, environment.failpoints()), name, props);
     }
 
     private Behavior<StoreFlusher.Command> storeFlusher() {
         var pacing = new StoreFlusher.CompactionPacing(config.compactionBatchLimit(), config.compactionPause());
         var stores = new StoreFlusher.Storage(files.state(), files.stores(), files.storeName());
-        return StoreFlusher.create(stores, pacing, dependencies.environment().clock(), dependencies.metrics());
+        return StoreFlusher.create(stores, pacing, environment.clock(), dependencies.metrics());
     }
 
     private Behavior<CorruptionChecker.Command> corruptionChecker() {
-        return CorruptionChecker.create(new CorruptionChecker.Dependencies(
-                facade, peers, dependencies.environment().clock(), config.corruptionChecks()));
+        return CorruptionChecker.create(
+                new CorruptionChecker.Dependencies(facade, peers, environment.clock(), config.corruptionChecks()));
     }
 
     private RaftNodeDependencies raftNodeDependencies(
@@ -264,7 +257,7 @@ final class MemberActors {
                 flusher,
                 config.flushInterval(),
                 flushTimer,
-                dependencies.environment(),
+                environment,
                 dependencies.metrics(),
                 facade.listener(),
                 this::onStoreChanged);
@@ -295,7 +288,7 @@ final class MemberActors {
     }
 
     private RaftConfig raftConfig() {
-        var memory = dependencies.environment().memory();
+        var memory = environment.memory();
         long proposals = memory.of(LogMemory.PROPOSALS).limitBytes();
         return new RaftConfig(
                 identity.memberId(),

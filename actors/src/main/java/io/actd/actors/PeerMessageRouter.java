@@ -9,7 +9,6 @@ import io.actd.actors.health.HealthMonitor;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerListener;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.peer.Reachability;
 import io.actd.actors.raft.RaftNode;
 import io.actd.actors.snapshot.SnapshotReceiver;
@@ -41,7 +40,6 @@ final class PeerMessageRouter implements PeerListener {
             ActorRef<CorruptionChecker.Command> corruption,
             ActorRef<StoreRepairer.Command> repairer,
             ActorRef<HealthMonitor.Command> health,
-            PeerQueries queries,
             Consumer<PeerAddress> introductions,
             Consumer<Reachability> reachability) {}
 
@@ -86,8 +84,8 @@ final class PeerMessageRouter implements PeerListener {
                 to.raftNode().tell(new RaftNode.ProposalResent(repeated.proposal()));
             case PeerMessage.Alive alive -> onAlive(alive.from(), alive.body(), to);
             case PeerMessage.Probe probe -> to.health().tell(new HealthMonitor.Probed(probe));
-            case PeerMessage.Query query -> to.queries().onQuery(query);
-            case PeerMessage.QueryResponse response -> to.queries().onResponse(response);
+            case PeerMessage.Query query -> member.queries().onQuery(query);
+            case PeerMessage.QueryResponse response -> member.queries().onResponse(response);
             case PeerMessage.CorruptionCheck check -> to.corruption().tell(new CorruptionChecker.FromPeer(check));
             case PeerMessage.RecordRequest request -> to.repairer().tell(new StoreRepairer.Requested(request));
             case PeerMessage.RecordResponse response -> to.repairer().tell(new StoreRepairer.Received(response));
