@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Tracks the cluster incarnation of each peer for a member without a WAL, and decides whether the member may join one
@@ -94,14 +93,11 @@ public final class PeerIncarnations {
      * Returns, for each reported incarnation, a text with its hexadecimal ID and the URLs of the peers that have it.
      */
     List<String> incarnations() {
-        return current().entrySet().stream()
-                .filter(peer -> peer.getValue().incarnation != 0)
-                .collect(Collectors.groupingBy(
-                        peer -> peer.getValue().incarnation,
-                        TreeMap::new,
-                        Collectors.mapping(Map.Entry::getKey, Collectors.joining(", "))))
-                .entrySet()
-                .stream()
+        var byIncarnation = new TreeMap<Long, String>();
+        current().forEach((address, peer) -> {
+            if (peer.incarnation != 0) byIncarnation.merge(peer.incarnation, address, (all, next) -> all + ", " + next);
+        });
+        return byIncarnation.entrySet().stream()
                 .map(urls -> "incarnation " + MemberIds.hex(urls.getKey()) + " at " + urls.getValue())
                 .toList();
     }

@@ -2,7 +2,7 @@ package io.actd.actors.cluster;
 
 import io.actd.protocol.ServerVersion;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +22,7 @@ final class ClusterVersionPolicy {
     static @Nullable ServerVersion of(@Nullable ServerVersion current, Collection<@Nullable ServerVersion> members) {
         boolean allKnown = members.stream().allMatch(Objects::nonNull);
         if (!allKnown) return current == null ? ServerVersion.LOWEST : null;
-        var lowest = members.stream()
-                .map(Objects::requireNonNull)
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
+        var lowest = Collections.min(members);
         if (current == null) return lowest;
         return lowest.major() == current.major() && lowest.compareTo(current) > 0 ? lowest : null;
     }

@@ -43,9 +43,7 @@ final class ReadQueue {
     List<RaftNode.Read> takeDropped(long readId) {
         var batch = pending.remove(readId);
         if (batch == null) return List.of();
-        var reads = new ArrayList<RaftNode.Read>(batch.reads.size());
-        for (var read : batch.reads) reads.add(read.attemptedIn(batch.term));
-        return reads;
+        return batch.reads.stream().map(read -> read.attemptedIn(batch.term)).toList();
     }
 
     /** Counts the batches received before {@code cutoffNanos}; each is counted only once. */
@@ -62,12 +60,8 @@ final class ReadQueue {
     /** Fails the reads received before {@code cutoffNanos} and returns their number. */
     int expire(long cutoffNanos, EtcdError error) {
         int expired = 0;
-        var batches = pending.values().iterator();
-        while (batches.hasNext()) {
-            var batch = batches.next().reads;
-            expired += expire(batch, cutoffNanos, error);
-            if (batch.isEmpty()) batches.remove();
-        }
+        for (var batch : pending.values()) expired += expire(batch.reads, cutoffNanos, error);
+        pending.values().removeIf(batch -> batch.reads.isEmpty());
         return expired;
     }
 
