@@ -131,7 +131,7 @@ public final class Main {
         }
         var settings = applyFileOrEnvironment(table, commandLine, environment);
         if (!terminal || LogSettings.isConfigured(settings::isSet)) configureLog(LogSettings.from(settings));
-        log().atInfo().addKeyValue("args", args).log("Running: ");
+        log().atInfo().addKeyValue("args", CommandLine.redact(args)).log("Running: ");
         ConfigValidator.check(settings);
         var config = NodeConfig.of(settings);
         var failpoints = new Failpoints();

@@ -3,6 +3,7 @@ package io.actd.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.log.LogSettings;
 import io.actd.node.log.Logging;
@@ -130,6 +131,25 @@ class MainTest {
     @Test // OP-5
     void shadowedVariable_exitsWith1() {
         assertEquals(1, run(Map.of("ETCD_NAME", "a"), "--name=b"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--discovery-password=hidden", "-discovery-password hidden"})
+    void passwordFlag_isNotLogged(String flag) throws IOException {
+        assertEquals(1, runWithLogFile((flag + " --election-timeout=400").split(" ")));
+        var log = Files.readString(logFile());
+        assertTrue(log.contains("[redacted]\",\"--election-timeout=400") && !log.contains("hidden"), log);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ETCD_DISCOVERY_PASSWORD", "ETCD_ROOT_PASSWORD"})
+    void passwordVariable_isNotLogged(String variable) throws Exception {
+        var table = FlagTable.load();
+        var flags = CommandLine.parse(table, List.of("--log-outputs=" + logFile()));
+        Logging.configure(LogSettings.from(flags));
+        Main.applyFileOrEnvironment(table, flags, Map.of(variable, "hidden"));
+        Logging.flush();
+        assertTrue(lastLine().contains(variable) && !lastLine().contains("hidden"), lastLine());
     }
 
     @Test // OP-7: the file replaces the flags, bad ones included

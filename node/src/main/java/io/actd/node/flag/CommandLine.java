@@ -2,9 +2,12 @@ package io.actd.node.flag;
 
 import io.actd.extensions.BadValueException;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Parses a command line with the syntax of Go's flag package (spec OP-1). */
 public final class CommandLine {
+    static final String REDACTED = "[redacted]";
+
     private CommandLine() {}
 
     /**
@@ -46,6 +49,15 @@ public final class CommandLine {
             }
         }
         return settings;
+    }
+
+    /** Returns the arguments for the log, in which the value of a password flag is hidden. */
+    public static List<String> redact(List<String> args) {
+        return IntStream.range(0, args.size())
+                .mapToObj(i -> i > 0 && args.get(i - 1).matches("-[a-z-]+-password")
+                        ? REDACTED
+                        : args.get(i).replaceFirst("(?s)^(-[a-z-]+-password=).*", "$1" + REDACTED))
+                .toList();
     }
 
     private static UsageException undefined(FlagTable table, String name) {

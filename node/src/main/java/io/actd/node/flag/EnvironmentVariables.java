@@ -38,7 +38,8 @@ public final class EnvironmentVariables {
                     || entry.getValue().isEmpty()) continue;
             var named = byVariable.get(variable);
             if (named == null || variable.equals("ETCD_VERSION") || variable.equals("ETCD_HELP")) {
-                var warning = log.atWarn().addKeyValue("environment-variable", variable + "=" + entry.getValue());
+                var warning = log.atWarn()
+                        .addKeyValue("environment-variable", variable + "=" + redact(variable, entry.getValue()));
                 var similar = table.similarNames(variable.substring(PREFIX.length())).stream()
                         .map(EnvironmentVariables::variable)
                         .collect(Collectors.joining(" or "));
@@ -53,7 +54,7 @@ public final class EnvironmentVariables {
     private static void applyVariable(FlagValues settings, FlagTable.Name named, String variable, String value)
             throws ConfigException, ShadowedVariableException {
         if (settings.usedNames().contains(named)) {
-            throw new ShadowedVariableException(variable + "=" + value);
+            throw new ShadowedVariableException(variable + "=" + redact(variable, value));
         }
         try {
             settings.set(named, value);
@@ -62,8 +63,13 @@ public final class EnvironmentVariables {
         }
         log.atInfo()
                 .addKeyValue("variable-name", variable)
-                .addKeyValue("variable-value", value)
+                .addKeyValue("variable-value", redact(variable, value))
                 .log("recognized and used environment variable");
+    }
+
+    /** Also hides the passwords of other tools, such as {@code ETCD_ROOT_PASSWORD}. */
+    private static String redact(String variable, String value) {
+        return variable.endsWith("_PASSWORD") ? CommandLine.REDACTED : value;
     }
 
     public static String variable(String flagName) {
