@@ -63,7 +63,8 @@ final class BackupCommands extends CommandGroup {
 
         @Option(
                 names = "--keep-retrying",
-                description = "retries even if no member has responded yet, or the credentials are rejected")
+                description =
+                        "retries even if no member has responded yet, the credentials are rejected, or another cluster responds")
         boolean keepsRetrying;
 
         @Option(

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackupRecorder {
     /**
-     * @param keepsRetrying whether to retry also before the first contact, and if the credentials are rejected
+     * @param keepsRetrying whether to retry also before the first contact, if the credentials are rejected, and if the cluster is refused
      * @param followsRestore whether to accept another cluster ID from a cluster that was restored after the backup's last file began
      */
     record Options(boolean keepsRetrying, boolean followsRestore) {}
@@ -45,6 +45,9 @@ final class BackupRecorder {
     private static final long REJECTED_DELAY_MILLIS = 5000;
     /** A member that is cut off also returns empty pages, so the recorder checks this often that its member has a quorum. */
     private static final long CONFIRM_NANOS = 2_000_000_000;
+
+    /** A restore sets the Raft term to its time in epoch milliseconds. No cluster reaches this term by elections. */
+    private static final long MIN_RESTORED_TERM = 1_000_000_000_000L;
 
     private final BackupDirectory backup;
     private final Consumer<String> log;
@@ -137,7 +140,7 @@ final class BackupRecorder {
             try (var client = new RpcClient(settings)) {
                 var header = currentHeader(client);
                 destination.takeOver(header.getClusterId(), saved -> mayContinue(saved, header));
-            } catch (RpcException | RpcClient.AuthenticationException e) {
+            } catch (RpcException | RpcClient.AuthenticationException | CommandException e) {
                 prepareRetry(e);
             }
         }
@@ -148,6 +151,7 @@ final class BackupRecorder {
     private void prepareRetry(RuntimeException failure) throws IOException {
         var error = String.valueOf(failure.getMessage());
         boolean rejected = error.contains("permission denied")
+                || failure instanceof CommandException
                 || (failure instanceof RpcClient.AuthenticationException login && !login.isUnanswered());
         if (!options.keepsRetrying() && (rejected || !hasConnected)) throw failure;
         if (!error.equals(lastError)) log.accept(error + "; retrying");
@@ -222,8 +226,14 @@ final class BackupRecorder {
 
     private void follow(RpcClient client) throws IOException, HistoryGapException {
         var header = currentHeader(client);
-        requireCluster(header);
         var logEnd = LogFetcher.atEnd(client);
+        try {
+            requireCluster(header, logEnd);
+        } catch (CommandException refused) {
+            finishFile();
+            prepareRetry(refused);
+            return;
+        }
         if (logEnd == null && !hasConnected)
             log.accept(
                     "Warning: this server does not serve its log, so only snapshots are saved; see --snapshot-every");
@@ -281,12 +291,22 @@ final class BackupRecorder {
         return page.getAppliedRevision() == 0 ? 0 : BUSY_POLL_MILLIS; // 0 means that more entries are waiting
     }
 
-    private void requireCluster(ResponseHeader header) throws IOException, HistoryGapException {
+    /** Refuses another cluster, because a restore would select its series, and the retention would delete the earlier ones. */
+    private void requireCluster(ResponseHeader header, @Nullable LogFetcher logEnd)
+            throws IOException, HistoryGapException {
         long id = header.getClusterId();
         boolean changed = clusterId != 0 && clusterId != id;
         if (changed && !mayContinue(backup.series(), header)) {
             throw CommandException.error(destination + " is the backup of cluster " + Long.toHexString(clusterId)
                     + ", and this is " + Long.toHexString(id) + ": use another location");
+        }
+        // Members that have all lost their disks bootstrap again, and derive the same ID from their flags.
+        if (entries != null
+                && logEnd != null
+                && entries.incarnation() != logEnd.incarnation()
+                && header.getRaftTerm() < MIN_RESTORED_TERM) {
+            throw CommandException.error("the cluster was bootstrapped again, without the data in " + destination
+                    + ": restore the cluster, or use another location");
         }
         if (backup.clusterId() != id) backup.saveClusterId(id);
         clusterId = id;
@@ -294,8 +314,8 @@ final class BackupRecorder {
     }
 
     /**
-     * Whether a cluster with another ID may add a series to these. A restore sets the Raft term to its time in epoch milliseconds.
-     * So this refuses a new, empty cluster, and a copy of a cluster whose backup has gone on since the copy was made.
+     * Whether a cluster with another ID may add a series to these, given the time of its restore.
+     * This refuses a new, empty cluster, and a copy of a cluster whose backup has gone on since the copy was made.
      */
     private boolean mayContinue(List<BackupSeries> saved, ResponseHeader header) {
         var restored = Instant.ofEpochMilli(header.getRaftTerm());

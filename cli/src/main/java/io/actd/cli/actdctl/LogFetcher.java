@@ -54,6 +54,11 @@ final class LogFetcher {
         return revision;
     }
 
+    /** Returns the ID of the log, which changes with each bootstrap and each restore. */
+    long incarnation() {
+        return last.getIncarnation();
+    }
+
     /** Throws if the last entry has changed. That happens when a cluster is rolled back to a copy of its data directories. */
     void requireSameLog(RpcClient client) throws HistoryGapException {
         if (lastEntry == null) return;

@@ -459,6 +459,27 @@ class BackupTest {
     }
 
     @Test
+    void clusterBootstrappedAgain_isRefusedUntilItIsRestored() throws Exception {
+        options = new BackupRecorder.Options(true, true);
+        save(Duration.ZERO);
+        awaitSaved(put("k", "saved"));
+        var url = server.clientUrls().getFirst();
+        server.close();
+        server = TestServer.start(directory.resolve("empty"), url, peerUrl);
+        await(() -> log.toString().contains("bootstrapped again"));
+        stopBackup();
+        assertTrue(tool.run("backup", "run", backup().toString()).err().contains("bootstrapped again"));
+
+        save(Duration.ZERO);
+        server.close();
+        server = restored("restored", url, peerUrl);
+        awaitSaved(put("later", "value"));
+        stopBackup();
+        assertEquals(2, new BackupDirectory(backup()).series().size());
+        assertEquals("k\nsaved\n", fromBackup("k"));
+    }
+
+    @Test
     void clusterRestored_startsNewSeries() throws Exception {
         save(Duration.ofHours(1));
         awaitSaved(1);
