@@ -196,9 +196,10 @@ backup:
   snapshotEvery: 24h
   # Further arguments of actdctl backup run.
   extraArgs: []
+  # The limit is that of a member, because the verification before a restore loads the store in this pod.
   resources:
     requests: {cpu: 100m, memory: 256Mi}
-    limits: {memory: 1Gi}
+    limits: {memory: 2Gi}
   # A restore uses the following values too.
   persistence:
     existingClaim: ""
