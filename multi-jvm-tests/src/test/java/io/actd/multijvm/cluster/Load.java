@@ -168,7 +168,8 @@ public final class Load {
 
     /** Puts this many keys with values of 1 MiB, which no client changes afterwards. */
     public Load putLargeValues(int count) {
-        try (var client = client(0)) {
+        // A Put that exceeds a short deadline is usually applied, and every watch would record each repetition.
+        try (var client = new RecordingClient(servers, 0, recorder, Await.TIMEOUT)) {
             for (int i = 0; i < count; i++)
                 putUntilDone(client, LARGE_PREFIX.concat(EtcdClient.bytes("" + i)), 1 << 20);
         }

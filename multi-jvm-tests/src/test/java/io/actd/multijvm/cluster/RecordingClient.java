@@ -32,12 +32,18 @@ final class RecordingClient implements AutoCloseable {
     private final int number;
     private final List<ClusterMember> servers;
     private final HistoryRecorder recorder;
+    private final Duration deadline;
     private int at;
     private int failures; // since the last known outcome
     private @Nullable EtcdClient connection;
     private String identity = "";
 
     RecordingClient(List<ClusterMember> servers, int first, HistoryRecorder recorder) {
+        this(servers, first, recorder, CALL_TIMEOUT);
+    }
+
+    RecordingClient(List<ClusterMember> servers, int first, HistoryRecorder recorder, Duration deadline) {
+        this.deadline = deadline;
         this.number = recorder.nextClient();
         this.servers = servers;
         this.at = first % servers.size();
@@ -86,7 +92,7 @@ final class RecordingClient implements AutoCloseable {
         EtcdClient open = connection;
         if (open == null) {
             ClusterMember server = servers.get(at);
-            open = EtcdClient.connect(server.config().clientUrl(), CALL_TIMEOUT);
+            open = EtcdClient.connect(server.config().clientUrl(), deadline);
             identity = server.identity();
             connection = open;
         }
