@@ -26,6 +26,13 @@
   </dependencies>
 
   <build>
+    <testResources>
+      <testResource><directory>src/test/resources</directory></testResource>
+      <testResource>
+        <directory>../../multi-jvm-tests/src/test/resources</directory>
+        <includes><include>pekko-application.json</include></includes>
+      </testResource>
+    </testResources>
     <plugins>
       <!-- This module has only tests, so its directory of main classes is on the class path but does not exist. -->
       <plugin>

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.actd.fuzzing.FuzzTarget;
 import io.actd.persistence.environment.MemoryBudgets;
-import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +22,7 @@ class PekkoFuzzTest extends FuzzTarget {
     @Override
     protected List<byte[]> seeds() throws IOException {
         var seeds = new ArrayList<byte[]>();
-        var fixture = new File("../../multi-jvm-tests/src/test/resources/pekko-application.json");
+        var fixture = PekkoFuzzTest.class.getResourceAsStream("/pekko-application.json");
         for (var value : new ObjectMapper().readTree(fixture).findValues("value"))
             if (accepts(value.binaryValue())) seeds.add(value.binaryValue());
         return seeds;
