@@ -233,8 +233,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
 
     private void onLoginFailed(Endpoint endpoint, Throwable failure) {
         synchronized (this) {
-            // The error would claim that nothing was written.
-            if (requestId != null && isInDoubt()) {
+            // The login is shared and has its own deadline, so this call may have time for another one.
+            // For a write in doubt, any error of the login would claim that nothing was written.
+            if (failure instanceof StoreUnavailableException || (requestId != null && isInDoubt())) {
                 failures.put(endpoint.url, endpoint.url + ": login failed: " + failure.getMessage());
                 tried.remove(endpoint);
                 backOff();

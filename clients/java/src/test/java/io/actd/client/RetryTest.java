@@ -16,6 +16,7 @@ import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseRevokeResponse;
 import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.StatusResponse;
@@ -282,6 +283,23 @@ class RetryTest {
         loginErrors.add(status(EtcdError.AUTH_FAILED));
         assertEquals(REVISION, client.put("a", ""));
         assertEquals(List.of(), List.copyOf(loginErrors));
+    }
+
+    @Test
+    void loginTimesOut_callWithTimeLeftLogsInAgain() {
+        mayRespond = new CompletableFuture<>();
+        var calls = client.calls();
+        var put = calls.call(
+                KVGrpc.getPutMethod(),
+                PutRequest.getDefaultInstance(),
+                PutResponse::getHeader,
+                Call.Idempotency.IDEMPOTENT,
+                Duration.ofMinutes(1));
+        var login = calls.authToken().current();
+        calls.tick(System.nanoTime() + client.settings().timeout().toNanos());
+        assertThrows(StoreUnavailableException.class, () -> Store.await(login));
+        mayRespond.complete(null);
+        assertEquals(REVISION, Store.await(put).getRevision());
     }
 
     @Test
