@@ -449,6 +449,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         final String token;
         private final long hedgeAtNanos = System.nanoTime() + hedgeDelayNanos;
         private final ClientCall<Q, A> call;
+        private final CompletableFuture<Void> started = new CompletableFuture<>();
         private boolean overdueReported;
         private volatile boolean abandoned;
         private @Nullable A response;
@@ -476,7 +477,10 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         }
 
         void start() {
-            boolean started = false;
+            if (abandoned) {
+                onAttemptClosed(this, Status.CANCELLED, new Metadata());
+                return;
+            }
             try {
                 var headers = headers(token, ProtoConverter.needsLeader(request));
                 headers.merge(extensionHeaders);
@@ -484,13 +488,11 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
                 var id = sentId;
                 if (id != null) headers.put(REQUEST_ID, id);
                 call.start(this, headers);
-                started = true;
                 call.request(2);
                 call.sendMessage(request);
                 if (method.getType() == MethodType.UNARY) call.halfClose();
-            } catch (IllegalStateException e) {
-                // Another thread has cancelled the call. gRPC calls onClose only for calls that were started.
-                if (!started) onAttemptClosed(this, Status.CANCELLED, new Metadata());
+            } finally {
+                started.complete(null);
             }
         }
 
@@ -501,9 +503,10 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             return true;
         }
 
+        /** A {@link ClientCall} is not thread-safe, so the cancellation takes effect only after {@link #start}. */
         void cancel() {
             abandoned = true;
-            call.cancel("attempt abandoned", null);
+            started.thenRun(() -> call.cancel("attempt abandoned", null));
         }
 
         String reason(Status status) {

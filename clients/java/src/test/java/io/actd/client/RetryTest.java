@@ -47,6 +47,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -289,17 +290,37 @@ class RetryTest {
     void loginTimesOut_callWithTimeLeftLogsInAgain() {
         mayRespond = new CompletableFuture<>();
         var calls = client.calls();
-        var put = calls.call(
-                KVGrpc.getPutMethod(),
-                PutRequest.getDefaultInstance(),
-                PutResponse::getHeader,
-                Call.Idempotency.IDEMPOTENT,
-                Duration.ofMinutes(1));
+        var put = startPut(Duration.ofMinutes(1));
         var login = calls.authToken().current();
         calls.tick(System.nanoTime() + client.settings().timeout().toNanos());
         assertThrows(StoreUnavailableException.class, () -> Store.await(login));
         mayRespond.complete(null);
         assertEquals(REVISION, Store.await(put).getRevision());
+    }
+
+    @Test
+    void deadlinePassesWhileAttemptStarts_callEnds() throws Exception {
+        client.put("logs in", "");
+        mayRespond = new CompletableFuture<>();
+        var timeout = Duration.ofHours(1);
+        var timer = Thread.ofPlatform().start(() -> {
+            while (!Thread.interrupted()) client.calls().tick(System.nanoTime() + timeout.toNanos());
+        });
+        try {
+            for (int i = 0; i < 2_000; i++) {
+                var put = startPut(timeout);
+                assertThrows(ExecutionException.class, () -> put.get(30, TimeUnit.SECONDS), "call " + i);
+            }
+        } finally {
+            timer.interrupt();
+            timer.join();
+        }
+    }
+
+    private CompletableFuture<ResponseHeader> startPut(Duration timeout) {
+        var calls = client.calls();
+        var put = PutRequest.getDefaultInstance();
+        return calls.call(KVGrpc.getPutMethod(), put, PutResponse::getHeader, Call.Idempotency.IDEMPOTENT, timeout);
     }
 
     @Test
