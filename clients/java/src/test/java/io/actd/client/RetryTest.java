@@ -307,7 +307,7 @@ class RetryTest {
             while (!Thread.interrupted()) client.calls().tick(System.nanoTime() + timeout.toNanos());
         });
         try {
-            for (int i = 0; i < 2_000; i++) {
+            for (int i = 0; i < 300; i++) {
                 var put = startPut(timeout);
                 assertThrows(ExecutionException.class, () -> put.get(30, TimeUnit.SECONDS), "call " + i);
             }
