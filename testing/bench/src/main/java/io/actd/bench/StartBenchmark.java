@@ -33,7 +33,8 @@ record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd
                         cached ? "with an AOT cache" : "without an AOT cache",
                         Comparison.cell(our.millis.getAverage(), their.millis.getAverage()),
                         Comparison.cell(our.residentMib.getAverage(), their.residentMib.getAverage()),
-                        Comparison.dated(rounds + " starts, idle for " + seconds + " s")));
+                        Comparison.dated(
+                                rounds + (rounds == 1 ? " start" : " starts") + ", idle for " + seconds + " s")));
     }
 
     /** The CPU time of three members without requests. Both clusters run at once, and are measured in their second period of {@code seconds}. */
