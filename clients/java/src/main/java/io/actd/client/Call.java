@@ -6,6 +6,7 @@ import io.actd.protocol.Pushback;
 import io.actd.protocol.RequestId;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.LeaseGrpc;
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
@@ -453,7 +454,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         private boolean overdueReported;
         private volatile boolean abandoned;
         private @Nullable A response;
-        /** Whether any part of the request may have reached the network. */
+        /** Whether any part of the request may have reached the network, or may still reach it. */
         volatile boolean sent;
         /** The request ID in the headers, if any. */
         volatile @Nullable String sentId;
@@ -467,8 +468,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
                         public ClientStreamTracer newClientStreamTracer(
                                 ClientStreamTracer.StreamInfo info, Metadata headers) {
                             return new ClientStreamTracer() {
+                                /** {@code outboundHeaders} is too late: it waits for room in the send buffer. */
                                 @Override
-                                public void outboundHeaders() {
+                                public void streamCreated(Attributes transport, Metadata headers) {
                                     sent = true;
                                 }
                             };

@@ -118,6 +118,7 @@ class RetryTest {
         var login = AuthenticateResponse.newBuilder().setToken("token");
         var status = StatusResponse.newBuilder().setStorageVersion(RequestId.SUPPORTED_SUFFIX);
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .flowControlWindow(1 << 30) // lets a client fill its send buffer
                 .addService(scripted(KVGrpc.getPutMethod(), putErrors, put.build()))
                 .addService(scripted(AuthGrpc.getAuthenticateMethod(), loginErrors, login.build()))
                 .addService(scripted(MaintenanceGrpc.getStatusMethod(), probeErrors, status.build()))
@@ -314,6 +315,22 @@ class RetryTest {
         } finally {
             timer.interrupt();
             timer.join();
+        }
+    }
+
+    @Test
+    void writeTimesOutBehindAFullSendBuffer_leavesOutcomeUnknown() throws IOException {
+        var timeout = Duration.ofHours(1);
+        try (var proxy = new TcpProxy("http://127.0.0.1:" + server.getPort());
+                var stalled = Store.connect(Settings.of(proxy.url()).withTimeout(timeout))) {
+            stalled.put("connects", "");
+            proxy.pause();
+            var value = "v".repeat(32 * 1024);
+            var puts = IntStream.range(0, 1000)
+                    .mapToObj(i -> stalled.async().put("a", value).toCompletableFuture())
+                    .toList();
+            stalled.calls().tick(System.nanoTime() + timeout.toNanos());
+            for (var put : puts) assertThrows(OutcomeUnknownException.class, () -> Store.await(put));
         }
     }
 
