@@ -199,6 +199,10 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         scheduleTickBy(resumeAt);
     }
 
+    private boolean isWrite() {
+        return idempotency == Idempotency.IDEMPOTENT || idempotency == Idempotency.AT_MOST_ONCE;
+    }
+
     private synchronized boolean isRepeatable() {
         return idempotency != Idempotency.AT_MOST_ONCE || requestId != null;
     }
@@ -236,7 +240,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         synchronized (this) {
             // The login is shared and has its own deadline, so this call may have time for another one.
             // For a write in doubt, any error of the login would claim that nothing was written.
-            if (failure instanceof StoreUnavailableException || (requestId != null && isInDoubt())) {
+            if (failure instanceof StoreUnavailableException || (isWrite() && isInDoubt())) {
                 failures.put(endpoint.url, endpoint.url + ": login failed: " + failure.getMessage());
                 tried.remove(endpoint);
                 backOff();
@@ -346,9 +350,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         boolean unknown;
         boolean neverStarted;
         synchronized (this) {
-            unknown = mayBeExecuted
-                    && idempotency != Idempotency.READ_ONLY
-                    && idempotency != Idempotency.REQUEST_ID_PROBE;
+            unknown = mayBeExecuted && isWrite();
             neverStarted = awaitingProbe;
         }
         String reasons = neverStarted ? calls.requestIds().failureReasons() : failureReasons();
@@ -381,6 +383,13 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         return Action.FAIL_OVER;
     }
 
+    /** Without a request ID, the rejection of one attempt does not tell whether another one was applied. */
+    private synchronized Action onRejectedWithoutId(Status status) {
+        // Callers must learn that their lease is gone, and its keys are gone with it.
+        if (!isInDoubt() || status.getCode() == Status.Code.NOT_FOUND) return Action.REJECTED;
+        return running.isEmpty() ? Action.RESULT_LOST : Action.FAIL_OVER;
+    }
+
     private void onAttemptClosed(Attempt attempt, Status status, Metadata trailers) {
         var pushback = Pushback.of(status, trailers);
         var action = attempt.sent ? ErrorClassifier.classify(status) : Action.FAIL_OVER;
@@ -396,8 +405,8 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             else failures.put(attempt.endpoint.url, attempt.reason(status));
             if (action == Action.LOGIN && (!calls.authToken().isEnabled() || ++logins > MAX_LOGINS))
                 action = Action.REJECTED;
-            if (action == Action.REJECTED && attempt.sentId != null && idempotency != Idempotency.REQUEST_ID_PROBE)
-                action = onRejectedWithId(status);
+            if (action == Action.REJECTED && isWrite())
+                action = attempt.sentId != null ? onRejectedWithId(status) : onRejectedWithoutId(status);
             if (action == Action.LOGIN) tried.remove(attempt.endpoint);
             timedOut = finished;
         }

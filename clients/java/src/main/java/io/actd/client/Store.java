@@ -362,7 +362,10 @@ public final class Store implements AutoCloseable {
         return closed;
     }
 
-    /** Cancels all watches and calls. Open sessions are lost; the store deletes their keys when the leases expire. */
+    /**
+     * Cancels all watches and calls. A write that was already sent may still be applied. Open sessions are lost; the
+     * store deletes their keys when the leases expire.
+     */
     @Override
     public void close() {
         closed = true;

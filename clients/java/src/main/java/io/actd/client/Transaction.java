@@ -64,6 +64,9 @@ public final class Transaction<R> {
      * Declares that executing the transaction twice is harmless. If a response is lost, the client then retries instead
      * of failing with {@link OutcomeUnknownException}. On the retry, the conditions may fail because the first attempt
      * was applied. Only useful with etcd: actd retries every transaction, and applies it once unless it is idempotent.
+     *
+     * <p>If the store rejects the retry, the call fails with {@link OutcomeUnknownException}. A missing lease is still
+     * reported as {@link LeaseNotFoundException}, although the first attempt may have been applied.
      */
     public Transaction<R> idempotent() {
         return new Transaction<>(txn, true, timeout, maxResponseBytes, commit);

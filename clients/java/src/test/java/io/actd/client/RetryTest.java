@@ -264,6 +264,32 @@ class RetryTest {
     }
 
     @Test
+    void idempotentWriteRejectedAfterLostResponse_leavesOutcomeUnknown() {
+        Collections.addAll(putErrors, LOST, status(EtcdError.NO_SPACE));
+        var put = startIdempotentPut(client, Duration.ofMinutes(1));
+        var failure = assertThrows(OutcomeUnknownException.class, () -> Store.await(put));
+        assertEquals(EtcdError.NO_SPACE.text(), failure.getMessage());
+    }
+
+    @Test
+    void hedgeOfIdempotentWriteIsRejected_isRetried() throws IOException {
+        withUnresponsiveEndpoint(hedging -> {
+            putErrors.add(status(EtcdError.NO_SPACE));
+            var put = startIdempotentPut(hedging, Duration.ofMinutes(1));
+            assertEquals(REVISION, Store.await(put).getRevision());
+        });
+    }
+
+    @Test
+    void loginFailsAfterLostResponseOfIdempotentWrite_isRetried() {
+        client.put("logs in", "");
+        Collections.addAll(putErrors, LOST, status(EtcdError.INVALID_AUTH_TOKEN));
+        loginErrors.add(status(EtcdError.AUTH_FAILED));
+        var put = startIdempotentPut(client, Duration.ofMinutes(1));
+        assertEquals(REVISION, Store.await(put).getRevision());
+    }
+
+    @Test
     void keptErrorAfterLostResponse_isDefinite() {
         Collections.addAll(putErrors, LOST, status(EtcdError.LEASE_NOT_FOUND));
         assertThrows(LeaseNotFoundException.class, () -> client.put("a", ""));
@@ -291,7 +317,7 @@ class RetryTest {
     void loginTimesOut_callWithTimeLeftLogsInAgain() {
         mayRespond = new CompletableFuture<>();
         var calls = client.calls();
-        var put = startPut(Duration.ofMinutes(1));
+        var put = startIdempotentPut(client, Duration.ofMinutes(1));
         var login = calls.authToken().current();
         calls.tick(System.nanoTime() + client.settings().timeout().toNanos());
         assertThrows(StoreUnavailableException.class, () -> Store.await(login));
@@ -309,7 +335,7 @@ class RetryTest {
         });
         try {
             for (int i = 0; i < 300; i++) {
-                var put = startPut(timeout);
+                var put = startIdempotentPut(client, timeout);
                 assertThrows(ExecutionException.class, () -> put.get(30, TimeUnit.SECONDS), "call " + i);
             }
         } finally {
@@ -334,8 +360,8 @@ class RetryTest {
         }
     }
 
-    private CompletableFuture<ResponseHeader> startPut(Duration timeout) {
-        var calls = client.calls();
+    private static CompletableFuture<ResponseHeader> startIdempotentPut(Store store, Duration timeout) {
+        var calls = store.calls();
         var put = PutRequest.getDefaultInstance();
         return calls.call(KVGrpc.getPutMethod(), put, PutResponse::getHeader, Call.Idempotency.IDEMPOTENT, timeout);
     }
