@@ -53,13 +53,17 @@ record FakeTime(Path offset) {
         }
     }
 
-    /** The environment variables that the process needs. */
+    /**
+     * The environment variables that the process needs. With the "monotonic fix" of libfaketime 0.9.10, the JVM's timed
+     * waits return at once, so that its idle threads use all cores.
+     */
     Map<String, String> environment() {
         return Map.of(
                 "LD_PRELOAD", library().orElseThrow().toString(),
                 "FAKETIME_TIMESTAMP_FILE", offset.toString(),
                 "FAKETIME_CACHE_DURATION", "1",
                 "FAKETIME_DONT_FAKE_MONOTONIC", "1",
+                "FAKETIME_FORCE_MONOTONIC_FIX", "0",
                 "DONT_FAKE_MONOTONIC", "1");
     }
 }
