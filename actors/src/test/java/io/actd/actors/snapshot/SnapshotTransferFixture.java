@@ -1,7 +1,9 @@
 package io.actd.actors.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.api.SnapshotMetrics;
@@ -15,11 +17,11 @@ import io.actd.actors.peer.PeerTransport;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.DiskSpace;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.testkit.MemoryBackend;
+import io.actd.persistence.testkit.PausableClock;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.PutRequest;
@@ -87,7 +89,8 @@ final class SnapshotTransferFixture implements AutoCloseable {
 
     final ActorTestKit kit = ActorTestKit.create();
     final SimulatedDisk disk = new SimulatedDisk();
-    final Environment environment = new Environment(Clock.system(), disk, new SplittableRandom(1), new Failpoints());
+    private final PausableClock clock = new PausableClock();
+    final Environment environment = new Environment(clock, disk, new SplittableRandom(1), new Failpoints());
     final StoreDirectories stores = new StoreDirectories(new MemoryBackends(), environment, SNAP);
     final StateMachine leader = state(new MemoryBackend());
     final StateMachine follower;
@@ -131,7 +134,6 @@ final class SnapshotTransferFixture implements AutoCloseable {
         }
     };
     final TestProbe<SnapshotSender.Finished> finished = kit.createTestProbe(SnapshotSender.Finished.class);
-    private final SnapshotSettings settings;
     private final ActorRef<Owner> owner;
     private volatile Function<PeerMessage, List<PeerMessage>> injectFaults = List::of;
     private volatile ActorRef<SnapshotReceiver.Command> receiver;
@@ -139,11 +141,6 @@ final class SnapshotTransferFixture implements AutoCloseable {
     private long nextKey;
 
     SnapshotTransferFixture() throws IOException {
-        this(FAST);
-    }
-
-    SnapshotTransferFixture(SnapshotSettings settings) throws IOException {
-        this.settings = settings;
         disk.createDirectories(SNAP);
         follower = state(stores.open("db").backend());
         owner = kit.spawn(owner());
@@ -161,7 +158,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
     private Behavior<Owner> owner() {
         var identity = new PeerIdentity(9, LEADER);
         var source = new SnapshotDependencies(
-                identity, new FaultyTransport(), leader, stores, room, environment, settings, metrics);
+                identity, new FaultyTransport(), leader, stores, room, environment, FAST, metrics);
         return Behaviors.setup(context -> {
             var senders = new SnapshotSenders<Owner>(
                     context,
@@ -193,7 +190,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
                 stores,
                 room,
                 environment,
-                settings,
+                FAST,
                 metrics));
     }
 
@@ -258,6 +255,28 @@ final class SnapshotTransferFixture implements AutoCloseable {
 
     void begin() {
         owner.tell(new Owner.Begin(FOLLOWER));
+    }
+
+    /** Begins a transfer that loses all chunks from this one on, and waits until the earlier ones have arrived. */
+    void beginAndStallAt(long seq) {
+        var stalled = kit.createTestProbe(SnapshotAck.class);
+        injectFaults(message -> {
+            if (message instanceof SnapshotAck ack && ack.body().getNextSeq() == seq)
+                stalled.ref().tell(ack);
+            return message instanceof SnapshotChunk chunk && chunk.seq() >= seq ? List.of() : List.of(message);
+        });
+        begin();
+        stalled.receiveMessage(Duration.ofSeconds(60));
+    }
+
+    /** Advances the clock until both sides have given up the stalled transfer. */
+    void timeOut() {
+        finished.awaitAssert(Duration.ofSeconds(60), () -> {
+            clock.advance(FAST.idleTimeout());
+            assertTrue(reported.containsAll(List.of("not sent to 2", "not received from 1")), reported::toString);
+            return null;
+        });
+        assertFalse(awaitFinished().delivered());
     }
 
     void stopAll() {

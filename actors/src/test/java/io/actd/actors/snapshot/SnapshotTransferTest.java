@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
@@ -17,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -27,9 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends snapshots over a connection that loses, duplicates and corrupts messages. */
 class SnapshotTransferTest {
-    private static final SnapshotSettings SHORT_TIMEOUT =
-            new SnapshotSettings(200, 4, Duration.ofMillis(20), Duration.ofMillis(300));
-
     @Test
     void healthyNetwork_snapshotIsDeliveredAndInstalled() throws IOException {
         try (var fixture = new SnapshotTransferFixture()) {
@@ -141,17 +136,11 @@ class SnapshotTransferTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void receiverRestartsOrTimesOut_nextTransferSendsOnlyTheRest(boolean restarts) throws IOException {
-        try (var fixture = new SnapshotTransferFixture(restarts ? FAST : SHORT_TIMEOUT)) {
-            var reached = new CountDownLatch(1);
-            fixture.injectFaults(message -> {
-                if (message instanceof SnapshotAck ack && ack.body().getNextSeq() == 180) reached.countDown();
-                return message instanceof SnapshotChunk chunk && chunk.seq() >= 180 ? List.of() : List.of(message);
-            });
+        try (var fixture = new SnapshotTransferFixture()) {
             fixture.write(40, 1000); // 210 chunks
-            fixture.begin();
-            Uninterruptibles.awaitUninterruptibly(reached);
+            fixture.beginAndStallAt(180);
             if (restarts) fixture.restartReceiver();
-            else assertFalse(fixture.awaitFinished().delivered());
+            else fixture.timeOut();
             var chunks = new AtomicLong();
             fixture.injectFaults(message -> {
                 if (message instanceof SnapshotChunk chunk && chunk.last()) chunks.set(chunk.seq() + 1);
@@ -239,12 +228,10 @@ class SnapshotTransferTest {
 
     @Test
     void peerSilent_partialStoreIsKeptUntilTheFollowerHasCaughtUp() throws IOException {
-        try (var fixture = new SnapshotTransferFixture(SHORT_TIMEOUT)) {
-            fixture.injectFaults(message ->
-                    message instanceof SnapshotChunk chunk && chunk.seq() > 4 ? List.of() : List.of(message));
+        try (var fixture = new SnapshotTransferFixture()) {
             var metadata = fixture.write(100);
-            fixture.begin();
-            assertFalse(fixture.awaitFinished().delivered());
+            fixture.beginAndStallAt(5);
+            fixture.timeOut();
             fixture.awaitReported("sending to 2", "receiving from 1", "not received from 1", "not sent to 2");
             assertInstanceOf(SnapshotReceiver.Unavailable.class, fixture.open(metadata));
             assertEquals(2, fixture.directories().size());
