@@ -271,12 +271,22 @@ final class SnapshotTransferFixture implements AutoCloseable {
 
     /** Advances the clock until both sides have given up the stalled transfer. */
     void timeOut() {
-        finished.awaitAssert(Duration.ofSeconds(60), () -> {
+        finished.awaitAssert(Duration.ofSeconds(60), Duration.ofSeconds(1), () -> {
             clock.advance(FAST.idleTimeout());
             assertTrue(reported.containsAll(List.of("not sent to 2", "not received from 1")), reported::toString);
             return null;
         });
         assertFalse(awaitFinished().delivered());
+    }
+
+    /** Waits until the idle receiver next looks for stores to delete, for which it measures the free space. */
+    void awaitCleanUp() {
+        var measured = kit.createTestProbe(Boolean.class);
+        spareBytes = () -> {
+            measured.ref().tell(true);
+            return Long.MAX_VALUE;
+        };
+        measured.receiveMessage();
     }
 
     void stopAll() {

@@ -232,6 +232,7 @@ class SnapshotTransferTest {
             var metadata = fixture.write(100);
             fixture.beginAndStallAt(5);
             fixture.timeOut();
+            fixture.awaitCleanUp();
             fixture.awaitReported("sending to 2", "receiving from 1", "not received from 1", "not sent to 2");
             assertInstanceOf(SnapshotReceiver.Unavailable.class, fixture.open(metadata));
             assertEquals(2, fixture.directories().size());
