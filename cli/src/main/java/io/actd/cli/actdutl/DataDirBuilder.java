@@ -6,6 +6,7 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.raft.SnapshotMetadata;
@@ -35,6 +36,7 @@ final class DataDirBuilder implements AutoCloseable {
     private final Path dataDir;
     private final Path tempDir;
     private final @Nullable Path walDir;
+    private boolean restored;
     private boolean finished;
 
     private DataDirBuilder(Path dataDir, @Nullable Path walDir) {
@@ -77,6 +79,7 @@ final class DataDirBuilder implements AutoCloseable {
     /** Records the members for which the directory is restored. */
     void markRestored(MarkerFile.Members members) {
         MarkerFile.RESTORED.write(ENVIRONMENT, tempDir, members);
+        restored = true;
     }
 
     /**
@@ -87,8 +90,12 @@ final class DataDirBuilder implements AutoCloseable {
      */
     void finish(SnapshotMetadata snapshotMetadata, WalTail log, @Nullable Incarnation incarnation) throws IOException {
         var disk = ENVIRONMENT.disk();
-        var newWal = walDir == null ? tempDir.resolve("member").resolve("wal") : tempPath(walDir);
+        var defaultWal = tempDir.resolve("member").resolve("wal");
+        var newWal = walDir == null ? defaultWal : tempPath(walDir);
         log.writeTo(ENVIRONMENT, newWal, snapshotMetadata, incarnation);
+        // The first start recognizes a separate WAL by this copy of its identity.
+        if (restored && walDir != null)
+            DiskIdentity.of(ENVIRONMENT, newWal).withLog(log.owner().clusterId(), ENVIRONMENT, defaultWal);
         disk.syncDirectory(snapDir());
         disk.syncDirectory(tempDir.resolve("member"));
         disk.syncDirectory(tempDir);

@@ -7,6 +7,7 @@ import io.actd.cli.common.LocalCommand;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.api.Member;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Option;
             "Use it if no other member has an intact copy. The member must be stopped, and its files are not modified."
                     + " The new directory starts a new cluster at a higher revision, without the history of the keys."
         },
-        footer = {"", "Example:", "  actdutl salvage --data-dir m1.etcd --output-dir m1.salvaged > lost-keys.txt"})
+        footer = {"", "Example:", "  actdutl salvage --data-dir m1.etcd --output-dir m1.salvaged >> lost-keys.txt"})
 final class SalvageCommand extends LocalCommand implements Salvager.Report {
     @Option(names = "--data-dir", paramLabel = "OLD", description = "the damaged data directory (required)")
     @Nullable
@@ -103,6 +104,8 @@ final class SalvageCommand extends LocalCommand implements Salvager.Report {
         }
         if (!DamagedFiles.list(outputDir, ".*").isEmpty())
             throw CommandException.error("output-dir \"" + outputDir + "\" is not empty");
+        if (walDir == null && !Files.exists(source.wal()))
+            printWarning(source.wal() + " does not exist. If the member has a separate WAL directory, add --wal-dir");
 
         var result = new Salvager(source, keysOnly, allowStale, bumpRevision, this)
                 .writeTo(outputDir, outputWalDir, this::newMembers);

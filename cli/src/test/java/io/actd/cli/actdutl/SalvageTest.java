@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -145,6 +146,33 @@ class SalvageTest {
                     .toString()
                     .contains("compacted"));
             assertTrue(call(member, "kv/put", "{\"key\":\"aw==\"}").has("header"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void separateWal_memberStartsOnlyWithTheNewOne(boolean staysSeparate) throws Exception {
+        var oldWal = directory.resolve("old-disk/wal");
+        var newWal = staysSeparate ? directory.resolve("new-disk/wal") : salvaged.resolve("member/wal");
+        var flags = flags(old, "auto");
+        flags.put("wal-dir", oldWal.toString());
+        try (var member = Actd.start(flags)) {
+            call(member, "kv/put", "{\"key\":\"aw==\"}");
+        }
+        assertRefused("add --wal-dir", salvage());
+        var result = staysSeparate
+                ? salvage("--wal-dir=" + oldWal, "--output-wal-dir=" + newWal)
+                : salvage("--wal-dir=" + oldWal);
+        assertEquals(0, result.exitCode, result.err);
+
+        flags.put("data-dir", salvaged.toString());
+        var refusal = assertThrows(Exception.class, () -> Actd.start(flags).close());
+        assertTrue(refusal.toString().contains("does not belong to the restored directory"), refusal::toString);
+
+        flags.put("wal-dir", newWal.toString());
+        try (var member = Actd.start(flags)) {
+            var range = call(member, "kv/range", "{\"key\":\"aw==\"}");
+            assertEquals(1, range.at("/kvs/0/version").asLong());
         }
     }
 

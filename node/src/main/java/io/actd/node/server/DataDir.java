@@ -8,6 +8,7 @@ import io.actd.node.flag.ConfigException;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Platform;
 import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
@@ -142,7 +143,15 @@ final class DataDir {
      */
     static void checkRestored(Disk disk, NodeConfig config) throws ConfigException {
         var restored = MarkerFile.RESTORED.read(disk, config.dataDir());
-        if (restored.isPresent()) InitialCluster.checkRestored(config, restored.get());
+        if (restored.isEmpty()) return;
+        InitialCluster.checkRestored(config, restored.get());
+        // A restore numbers the entries from the start, so the old WAL may seem to continue the new store.
+        var expected = DiskIdentity.read(disk, config.dataDir().resolve("member/wal"));
+        var actual = DiskIdentity.read(disk, config.walDir());
+        if (expected != null && (actual == null || actual.disk() != expected.disk()))
+            throw new ConfigException(
+                    "--wal-dir " + config.walDir() + " does not belong to the restored directory " + config.dataDir()
+                            + ": use the WAL that actdutl created with it, and the disk.json beside that WAL");
     }
 
     /** For a start without a WAL. A store is created after its WAL, so it shows that this is not the first start. */
