@@ -33,7 +33,7 @@ final class Follower extends Role {
      */
     private long transferTo;
 
-    /** The leader's process is gone, and {@link #elapsedTicks} was advanced to this member's turn to campaign. */
+    /** The leader is gone or silent, and {@link #elapsedTicks} was set for this member's turn to campaign. */
     private boolean leaderDown;
 
     /** The last pre-vote request since the leader's last message. Its sender may have noticed earlier that the leader is down. */
@@ -51,6 +51,9 @@ final class Follower extends Role {
     Role tick() {
         elapsedTicks++;
         reads.tick(READ_ELECTION_TIMEOUTS * state.config().electionTicks(), this::dropRead);
+        if (leader != 0 && !hasCurrentLeader() && state.config().preVote()) {
+            return onLeaderDown(false);
+        }
         // A member without a store lets the others campaign first. It must campaign too, because its log may be the
         // longest. Without pre-votes it cannot wait, because each of their attempts would restart its timer.
         boolean waits = state.isStoreLost() && state.config().preVote();
@@ -121,7 +124,10 @@ final class Follower extends Role {
         return this;
     }
 
-    /** The remaining voters campaign in descending order of their IDs, the first one at once, so that they do not split the vote. */
+    /**
+     * The remaining voters campaign in descending order of their IDs, the first one at once, so that they do not split
+     * the vote. If none of them wins, the next attempts follow after randomized timeouts (§5.2).
+     */
     Role onLeaderDown(boolean campaignsLast) {
         long former = leader;
         long ahead = state.membership().voters().stream()
@@ -129,7 +135,7 @@ final class Follower extends Role {
                 .count();
         forgetLeader();
         leaderDown = true;
-        elapsedTicks = Math.max(elapsedTicks, electionTimeoutTicks - TICKS_PER_CANDIDATE * (int) ahead);
+        elapsedTicks = electionTimeoutTicks - TICKS_PER_CANDIDATE * (int) ahead;
         return ahead == 0 && !state.isStoreLost() ? campaign() : this;
     }
 
@@ -141,8 +147,9 @@ final class Follower extends Role {
         ignoredPreVote = request;
     }
 
+    @Override
     Message.@Nullable RequestVote ignoredPreVote() {
-        return ignoredPreVote;
+        return leader == 0 ? null : ignoredPreVote;
     }
 
     private void onLeaderContact(long from) {

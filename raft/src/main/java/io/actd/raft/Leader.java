@@ -27,7 +27,7 @@ final class Leader extends Role {
     /** The last index that this leader has appended. The log must end there. */
     private long lastAppendedIndex;
 
-    private int ticksSinceQuorumCheck;
+    private long ticksSinceElection;
 
     /** Target of the leadership transfer in progress, 0 if none (thesis §3.10). */
     private long transferTo;
@@ -83,11 +83,10 @@ final class Leader extends Role {
         if (isRemoved()) {
             return stepDownAfterRemoval();
         }
-        if (++ticksSinceQuorumCheck >= state.config().electionTicks()) {
-            ticksSinceQuorumCheck = 0;
-            if (!replication.checkQuorumActive() && state.config().checkQuorum()) {
-                return stepDownWithoutQuorum();
-            }
+        if (++ticksSinceElection >= state.config().electionTicks()
+                && state.config().checkQuorum()
+                && !replication.isQuorumActive()) {
+            return stepDownWithoutQuorum();
         }
         if (transferTo != 0) {
             if (++transferTicks >= transferDeadlineTicks) {

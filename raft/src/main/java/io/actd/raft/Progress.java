@@ -56,11 +56,10 @@ final class Progress {
     /** PROBE: a probe is in flight; the next is sent after a response to it or to a heartbeat. */
     private boolean paused;
 
-    /** The peer has responded since the last quorum check (thesis §6.2). */
-    private boolean recentlyActive;
+    private final int electionTicks;
 
-    /** The peer responded between the last two quorum checks. */
-    private boolean previouslyActive;
+    /** Ticks since the peer's last response (thesis §6.2). A peer that has never responded counts as long silent. */
+    private long silentTicks = Integer.MAX_VALUE;
 
     /** SNAPSHOT: the log's start index when the snapshot was requested. The snapshot is at least that new. */
     private long snapshotFromIndex;
@@ -78,6 +77,7 @@ final class Progress {
     private boolean catchingUp;
 
     Progress(RaftConfig config, long nextIndex) {
+        this.electionTicks = config.electionTicks();
         this.window = new InflightWindow(config.maxInflightMessages(), config.maxInflightBytes());
         this.nextIndex = nextIndex;
     }
@@ -103,18 +103,22 @@ final class Progress {
         return delivered;
     }
 
+    /** True if the peer has responded within the election timeout. */
     boolean recentlyActive() {
-        return recentlyActive;
+        return silentTicks < electionTicks;
+    }
+
+    private boolean isInactive() {
+        return silentTicks >= 2L * electionTicks;
     }
 
     void markActive() {
-        recentlyActive = true;
+        silentTicks = 0;
     }
 
-    void resetActivity() {
-        retainedInWal &= recentlyActive;
-        previouslyActive = recentlyActive;
-        recentlyActive = false;
+    void tick() {
+        silentTicks++;
+        retainedInWal &= !isInactive();
     }
 
     /** True if entries may be sent now. */
@@ -305,7 +309,7 @@ final class Progress {
 
     /** True if the peer is active, and has reported that it has its store. */
     boolean canLead() {
-        return neededSnapshotIndex == 0 && mode != Mode.SNAPSHOT && (recentlyActive || previouslyActive);
+        return neededSnapshotIndex == 0 && mode != Mode.SNAPSHOT && !isInactive();
     }
 
     /** True if a snapshot at this index would replace the peer's lost store, and none is on its way. */
@@ -325,7 +329,7 @@ final class Progress {
         if (mode == Mode.SNAPSHOT) {
             return snapshotFromIndex;
         }
-        return recentlyActive || previouslyActive || catchingUp ? matchIndex : Long.MAX_VALUE;
+        return !isInactive() || catchingUp ? matchIndex : Long.MAX_VALUE;
     }
 
     void delivered(SnapshotMetadata snapshot) {

@@ -6,6 +6,7 @@ import io.actd.raft.Message.RequestVoteResponse;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -36,7 +37,7 @@ public final class Raft {
             case Event.Tick tick -> {
                 saveCommit = true;
                 state.tick();
-                become(role.tick());
+                becomeAndReconsiderPreVote(role::tick);
             }
             case Event.Receive receive -> receive(receive.message());
             case Event.Propose propose -> role.propose(propose.type(), propose.payloads());
@@ -89,11 +90,16 @@ public final class Raft {
         if (role instanceof Follower follower
                 && follower.leader() == down.peer()
                 && state.config().preVote()) {
-            RequestVote ignored = follower.ignoredPreVote();
-            become(follower.onLeaderDown(down.campaignsLast()));
-            if (ignored != null) {
-                receive(ignored);
-            }
+            becomeAndReconsiderPreVote(() -> follower.onLeaderDown(down.campaignsLast()));
+        }
+    }
+
+    /** If the step gives up the leader, responds to the candidate that has done so a moment earlier. */
+    private void becomeAndReconsiderPreVote(Supplier<Role> step) {
+        RequestVote ignored = role.ignoredPreVote();
+        become(step.get());
+        if (ignored != null && role.leader() == 0) {
+            receive(ignored);
         }
     }
 

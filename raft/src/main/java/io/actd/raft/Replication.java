@@ -313,6 +313,7 @@ final class Replication {
 
     void tick() {
         for (Progress progress : peers.values()) {
+            progress.tick();
             if (progress.tickInstallTimeout(
                     INSTALL_ELECTION_TIMEOUTS * state.config().electionTicks())) {
                 progress.endSnapshot();
@@ -364,13 +365,11 @@ final class Replication {
         return progress == null ? 0 : progress.matchIndex();
     }
 
-    /** True if a majority has responded since the last call (thesis §6.2). Resets the peers' activity. */
-    boolean checkQuorumActive() {
-        boolean active = state.membership().hasQuorum(voter -> {
+    /** True if a majority has responded within the election timeout (thesis §6.2). */
+    boolean isQuorumActive() {
+        return state.membership().hasQuorum(voter -> {
             Progress progress = peers.get(voter);
             return voter == state.self() || (progress != null && progress.recentlyActive());
         });
-        peers.values().forEach(Progress::resetActivity);
-        return active;
     }
 }

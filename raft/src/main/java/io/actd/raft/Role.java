@@ -6,6 +6,7 @@ import io.actd.raft.Effect.RoleName;
 import io.actd.raft.Message.RequestVote;
 import io.actd.raft.Message.RequestVoteResponse;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One of the roles of §5.1, with its own state and event handlers. Behavior that several roles share is implemented
@@ -31,6 +32,12 @@ abstract sealed class Role permits Follower, Candidate, Leader {
     /** Leader stickiness: true if a leader was in contact within the minimum election timeout (§6, thesis §4.2.3). */
     boolean hasCurrentLeader() {
         return false;
+    }
+
+    /** The last pre-vote request that was ignored because of the current leader; null if there is none. */
+    @Nullable
+    RequestVote ignoredPreVote() {
+        return null;
     }
 
     abstract Role tick();

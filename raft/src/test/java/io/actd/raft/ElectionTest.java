@@ -345,9 +345,9 @@ class ElectionTest {
     // Thesis §6.2: a leader steps down if an election timeout elapses without a successful round of heartbeats.
     @Test
     void leaderHearsNoMajority_stepsDown() {
-        var node = SingleNodeFixture.leader().tick(10);
-        assertEquals(RoleName.LEADER, node.raft.role()); // member 2 responded in this period
-        assertEquals(RoleName.FOLLOWER, node.tick(10).raft.role());
+        var node = SingleNodeFixture.leader().tick(3).receive(new Message.HeartbeatResponse(3, 1, 1, 0));
+        assertEquals(RoleName.LEADER, node.tick(9).raft.role());
+        assertEquals(RoleName.FOLLOWER, node.tick(1).raft.role());
         assertEquals(1, node.raft.currentTerm());
     }
 
@@ -355,7 +355,7 @@ class ElectionTest {
     @Test
     void leaderLosesQuorum_sendsTimeoutNowToMostAdvancedVoter() {
         var node = SingleNodeFixture.leader().propose("x");
-        node.receive(node.ack(3, 2)).tick(20);
+        node.receive(node.ack(3, 2)).tick(10);
         assertEquals(RoleName.FOLLOWER, node.raft.role());
         assertEquals(List.of(new Message.TimeoutNow(1, 3, 1)), node.sent(Message.TimeoutNow.class));
     }
@@ -364,7 +364,7 @@ class ElectionTest {
     @Test
     void leaderLosesQuorumDuringTransfer_sendsTimeoutNowToTransferee() {
         var node = SingleNodeFixture.leader().propose("x");
-        node.receive(node.ack(2, 2)).receive(node.ack(3, 2)).tick(15);
+        node.receive(node.ack(2, 2)).receive(node.ack(3, 2)).tick(5);
         node.on(new Event.TransferLeadership(3)).tick(5);
         assertEquals(RoleName.FOLLOWER, node.raft.role());
         assertEquals(

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Member 1 learns that the process of its leader, member 2, is gone. */
+/** Member 1 learns that the process of its leader, member 2, is gone, or hears nothing from it. */
 class LeaderDownTest {
     private static final Event DOWN = new Event.PeerDown(2, false);
 
@@ -64,5 +64,38 @@ class LeaderDownTest {
         var node =
                 SingleNodeFixture.of(SingleNodeFixture.THREE, new HardState(1, 0, 0), SingleNodeFixture::noPreVote, 1);
         assertEquals(2, node.receive(node.heartbeat(1)).on(DOWN).raft.leader());
+    }
+
+    @Test
+    void leaderIsSilent_campaignsInItsTurnAfterTheElectionTimeout() {
+        var node = follower(1L, 2L, 3L, 4L, 5L);
+        assertEquals(Effect.RoleName.FOLLOWER, node.tick(15).raft.role());
+        assertEquals(Effect.RoleName.PRE_CANDIDATE, node.tick(1).raft.role());
+    }
+
+    @Test
+    void preVoteArrivesBeforeOwnTimeout_isGrantedOnceAtThatTimeout() {
+        var node = follower(1L, 2L, 3L).tick(8).receive(SingleNodeFixture.preVote(3, 2, new EntryId(1, 2)));
+        assertEquals(List.of(), node.tick(1).sent(Message.RequestVoteResponse.class));
+        assertTrue(node.tick(1).lastSent(Message.RequestVoteResponse.class).granted());
+        assertEquals(1, node.tick(1).sent(Message.RequestVoteResponse.class).size());
+    }
+
+    @Test
+    void leaderIsSilentAndFirstInOrderHasAShorterLog_secondLeadsWithoutDelay() {
+        var group = TestGroup.of(1, 2, 3).elect(2);
+        group.cut(2, 3);
+        group.propose(2, "x").isolate(2);
+        group.tickAll(10);
+        assertEquals(Effect.RoleName.LEADER, group.raft(1).role());
+    }
+
+    @Test
+    void leaderAndFirstInOrderAreSilent_secondLeadsTwoTicksLater() {
+        var group = TestGroup.of(1, 2, 3, 4, 5).elect(2);
+        group.isolate(2);
+        group.isolate(5);
+        group.tickAll(12);
+        assertEquals(Effect.RoleName.LEADER, group.raft(4).role());
     }
 }

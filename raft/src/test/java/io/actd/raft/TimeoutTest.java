@@ -152,7 +152,7 @@ class TimeoutTest {
 
     // §5.6: after a leader crash, the group is unavailable for about one election timeout.
     @Test
-    void leaderGone_anotherLeadsWithinTwoElectionTimeouts() {
+    void leaderGone_anotherLeadsAfterOneElectionTimeout() {
         LongStream.range(0, 50).forEach(seed -> {
             var group = TestGroup.of(1, 2, 3);
             group.node(2).restart(seed, true);
@@ -164,7 +164,7 @@ class TimeoutTest {
                 group.tick(3, 1);
                 ticks++;
             }
-            assertTrue(ticks >= 10 && ticks < 20, "ticks " + ticks);
+            assertEquals(10, ticks);
         });
     }
 

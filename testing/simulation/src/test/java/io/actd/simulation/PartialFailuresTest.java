@@ -74,7 +74,7 @@ class PartialFailuresTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, KILLED, 100", "5, KILLED, 100", "3, POWER_LOST, 2100"})
+    @CsvSource({"3, KILLED, 100", "5, KILLED, 100", "3, POWER_LOST, 1200", "5, POWER_LOST, 1200"})
     void leaderDies_oneElectionFollows(int voters, ExitCause cause, long limitMillis) {
         start(voters);
         var leader = cluster.leader();

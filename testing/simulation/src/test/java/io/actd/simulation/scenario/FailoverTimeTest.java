@@ -22,12 +22,12 @@ class FailoverTimeTest {
     /** The median of three seeds counts, because a split vote costs a further election. */
     @ParameterizedTest
     @CsvSource({
-        "OFF, 2000",
-        "PAUSE, 2000",
-        "ISOLATE, 2000",
-        "ISOLATE_INBOUND, 2000",
-        "ISOLATE_OUTBOUND, 2000",
-        "DISK_LOST, 2000",
+        "OFF, 1200",
+        "PAUSE, 1200",
+        "ISOLATE, 1200",
+        "ISOLATE_INBOUND, 1200",
+        "ISOLATE_OUTBOUND, 1200",
+        "DISK_LOST, 1200",
         "SLOW_DISK, 3000",
         "MOVE_LEADER, 1000"
     })
