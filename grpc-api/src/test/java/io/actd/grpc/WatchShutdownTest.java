@@ -2,9 +2,12 @@ package io.actd.grpc;
 
 import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.grpc.config.ApiExtensions;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
@@ -13,7 +16,10 @@ import io.actd.requests.Call;
 import io.actd.requests.CallListener;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.service.RpcMethods;
+import io.grpc.CallOptions;
 import io.grpc.Status;
+import io.grpc.StatusException;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
 import java.util.List;
@@ -71,5 +77,37 @@ class WatchShutdownTest {
 
             assertEquals(Status.Code.UNAVAILABLE, status.get().getCode());
         }
+    }
+
+    @Test
+    void memberStopsAfterACompaction_quietWatchesKnowTheirProgress(@TempDir Path dir) throws Exception { // spec W-38
+        try (var server = TestServer.start(dir, new TestServer.Options())) {
+            var stream = ClientCalls.blockingBidiStreamingCall(
+                    server.channel(), WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+            for (boolean progress : List.of(false, true)) {
+                var create =
+                        WatchCreateRequest.newBuilder().setKey(bytes("quiet")).setProgressNotify(progress);
+                stream.write(WatchRequest.newBuilder().setCreateRequest(create).build());
+                assertTrue(stream.read().getCreated());
+            }
+            new TestCalls(server).put("other", "v");
+
+            KVGrpc.newBlockingStub(server.channel())
+                    .compact(CompactionRequest.newBuilder().setRevision(2).build());
+            assertProgress(1, stream.read());
+            server.processor().stop();
+            assertProgress(0, stream.read());
+
+            assertEquals(
+                    Status.Code.UNAVAILABLE,
+                    assertThrows(StatusException.class, stream::read)
+                            .getStatus()
+                            .getCode());
+        }
+    }
+
+    private static void assertProgress(long watchId, WatchResponse response) {
+        assertEquals(watchId, response.getWatchId());
+        assertEquals(2, response.getHeader().getRevision());
     }
 }

@@ -23,6 +23,7 @@ import io.actd.statemachine.operation.Operation.Priority;
 import io.actd.statemachine.operation.Operation.Work;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +46,9 @@ public final class Call implements Requester {
 
     /** The additional heap for each operation of a txn. */
     private static final long OPERATION_BYTES = 150;
+
+    /** How long a stream may take to send its last responses. A client that does not read delays its end by this much. */
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
 
     private final RequestProcessor processor;
     private final Operation operation;
@@ -72,6 +76,8 @@ public final class Call implements Requester {
     private @Nullable Client client;
     private @Nullable AuthChecks permissions;
     private boolean blocking;
+    /** Completes with the failure that waits for the last responses; null without {@link #drainBeforeFailure}. */
+    private volatile @Nullable CompletableFuture<RpcException> draining;
 
     Call(RequestProcessor processor, Operation operation, Caller caller, Observers observers, @Nullable Call root) {
         this.processor = processor;
@@ -125,8 +131,32 @@ public final class Call implements Requester {
 
     // The end of the client's call.
 
-    /** Ends the client's call at once, unless it has ended. Any thread may do this while a step is still running. */
+    /**
+     * Ends the client's call, unless it has ended. That happens at once, except after {@link #drainBeforeFailure}. Any
+     * thread may do this while a step is still running.
+     */
     void fail(RpcException failure) {
+        var delayed = draining;
+        if (delayed == null) failNow(failure);
+        else if (failure.status().code() == GrpcStatus.UNAVAILABLE) delayed.complete(failure);
+        else failNow(delayed.getNow(failure));
+    }
+
+    /**
+     * Lets a stream send its last responses before it fails with {@code UNAVAILABLE}, after which clients resume it.
+     *
+     * @param drain gets the action that ends the call, which otherwise runs after a second; must not block
+     */
+    public void drainBeforeFailure(Consumer<Runnable> drain) {
+        var delayed = new CompletableFuture<RpcException>();
+        delayed.thenAccept(failure -> {
+            drain.accept(() -> failNow(failure));
+            processor.delay(DRAIN_TIMEOUT).thenRun(() -> failNow(failure));
+        });
+        draining = delayed;
+    }
+
+    private void failNow(RpcException failure) {
         if (end(failure.status(), null)) root.result.completeExceptionally(failure);
     }
 
@@ -198,7 +228,8 @@ public final class Call implements Requester {
 
     /** Shows a response to the observers. Throws if the member must not send it. */
     void beforeSending(ResponseBody response) {
-        if (member().state().isCorrupt()) throw new RpcException(EtcdError.STORE_CORRUPT);
+        if (member().state().isCorrupt() && !response.isProgressNotification())
+            throw new RpcException(EtcdError.STORE_CORRUPT);
         observers.onResponse(response);
     }
 
@@ -217,6 +248,11 @@ public final class Call implements Requester {
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Returns whether {@link #tryWrite} can write, which is the case for gRPC. */
+    public boolean hasWriter() {
+        return writer != null;
     }
 
     // The caller.

@@ -35,6 +35,11 @@ public interface ResponseBody {
     /** Returns the protobuf size of the whole response. */
     int sizeBytes();
 
+    /** Returns whether this only reports the progress of a watch, and so has nothing from the store's records. */
+    default boolean isProgressNotification() {
+        return false;
+    }
+
     default boolean isStreamed() {
         return this instanceof Streamed;
     }

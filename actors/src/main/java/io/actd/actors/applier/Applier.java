@@ -301,6 +301,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         List<LeaseChange> leaseChanges = new ArrayList<>();
         List<Runnable> completions = new ArrayList<>();
         Membership changed = null;
+        long compactedBefore = state.store().compactedRevision();
         long startNanos = clock.nanoTime();
         // A small entry can write a lot (DeleteRange, ignore_value), so written records count too.
         long endBytes = state.store().space().writtenBytes() + BATCH_BYTES;
@@ -338,6 +339,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         }
         if (changed != null) membership = changed;
         if (!events.isEmpty()) dependencies.watchHub().tell(new WatchHub.Published(events));
+        if (state.store().compactedRevision() > compactedBefore)
+            dependencies.watchHub().tell(new WatchHub.Compacted());
         if (!leaseChanges.isEmpty()) dependencies.lessor().tell(new Lessor.Changed(leaseChanges));
         owner.tell(new AppliedTo(state.appliedIndex(), changed));
         completions.forEach(Runnable::run);

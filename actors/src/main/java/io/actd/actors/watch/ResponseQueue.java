@@ -56,6 +56,7 @@ final class ResponseQueue {
     void addEvents(Watcher watch, long headerRevision, SharedEvents events) {
         if (events.list().isEmpty()) return;
         watch.idle = false;
+        watch.resumeRevision = events.list().getLast().getKv().getModRevision() + 1;
         metrics.count(MemberCounter.WATCH_EVENTS_SENT, events.list().size());
         add(WatchResponses.head(headers.at(headerRevision), watch.spec.id()), events);
     }
@@ -84,6 +85,7 @@ final class ResponseQueue {
     /** Sends a response ahead of the queue. The sink must not be busy. */
     void sendNow(Watcher watch, DeferredWatchResponse response) {
         watch.idle = false;
+        watch.resumeRevision = watch.next + 1;
         metrics.count(MemberCounter.WATCH_EVENTS_SENT, response.eventCount());
         busy = true;
         sink.send(List.of(response));

@@ -33,8 +33,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * that it lags.
  *
  * <p>Senders: the applier sends {@link Published} before it responds to the writer, so that a watch created after that
- * response does not get the write (spec W-5). It also sends {@link Restored}. The API layer sends {@link Open}. The
- * streams, which are children of the hub, send the rest.
+ * response does not get the write (spec W-5). It also sends {@link Restored} and {@link Compacted}. The API layer
+ * sends {@link Open}. The streams, which are children of the hub, send the rest.
  *
  * <p>Bounds: the unacknowledged live messages of a stream are limited in number and in bytes. At the limit all its
  * watches become unsynced, and the stream is notified of the revision from which it must read history (spec W-32). The
@@ -58,6 +58,9 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
      */
     public record Restored(long revision) implements Command {}
 
+    /** From the applier, after the revisions that precede it: the store has accepted a compaction. */
+    public record Compacted() implements Command {}
+
     /** From the API layer: spawns the stream of a new Watch RPC, and completes {@code opened} with it. */
     public record Open(WatchResponseSink sink, CompletableFuture<ActorRef<WatchStream.Command>> opened)
             implements Command {}
@@ -72,12 +75,17 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     record Handled(ActorRef<WatchStream.Command> stream, WatchStream.Live live) implements Command {}
 
     /** From a stream: requests the revision up to which it was sent all events. */
-    record GetPublished(ActorRef<WatchStream.Command> stream, boolean manual) implements Command {}
+    record GetPublished(ActorRef<WatchStream.Command> stream, ProgressNotifier.Cause cause) implements Command {}
 
     /** From a stream: its number of watches, and how many of them are unsynced. */
     record WatcherCounts(ActorRef<WatchStream.Command> stream, int watches, int slowWatches) implements Command {}
 
     private record DeliveriesDue() implements Command {}
+
+    private record ProgressAllowed() implements Command {}
+
+    /** Limits the notifications after compactions to 10 000 a second on average. */
+    private static final Duration PROGRESS_PAUSE_PER_WATCH = Duration.ofNanos(100_000);
 
     private static final long UNKNOWN = -1;
     private static final double GOLDEN_RATIO = 0.618033988749895;
@@ -100,6 +108,9 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
      * watch joined.
      */
     private long reportedRevision = UNKNOWN;
+
+    /** The compactions since progress was last reported, including the one that caused that; 0 after the pause. */
+    private long recentCompactions;
 
     private long streamsOpened;
     private int watches;
@@ -133,11 +144,13 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
             case Published published -> onPublished(published.revisions());
             case DeliveriesDue due -> deliverAll(batcher.takeDue(), publishedRevision + 1);
             case Restored restored -> onRestored(restored.revision());
+            case Compacted compacted -> onCompacted();
+            case ProgressAllowed allowed -> onProgressAllowed();
             case Open open -> onOpen(open);
             case Join join -> onJoin(join);
             case Leave leave -> onLeave(leave);
             case Handled handled -> onHandled(handled);
-            case GetPublished ask -> onGetPublished(ask);
+            case GetPublished ask -> sendPublished(ask.stream(), ask.cause());
             case WatcherCounts counts -> onWatcherCounts(counts);
         }
         return this;
@@ -213,11 +226,28 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         while (client.hasRoom() && !client.waiting.isEmpty()) deliver(client.waiting.getFirst());
     }
 
-    /** The response must follow all events up to its revision. */
-    private void onGetPublished(GetPublished request) {
-        var subscriber = subscribers.get(request.stream());
+    /** Spec W-38. All compactions during the pause after a report share the next one. */
+    private void onCompacted() {
+        if (subscribers.isEmpty() || ++recentCompactions > 1) return;
+        for (var stream : subscribers.keySet()) sendPublished(stream, ProgressNotifier.Cause.COMPACTION);
+        var self = getContext().getSelf();
+        source.clock()
+                .schedule(
+                        PROGRESS_PAUSE_PER_WATCH.multipliedBy(watches + subscribers.size()),
+                        () -> self.tell(new ProgressAllowed()));
+    }
+
+    private void onProgressAllowed() {
+        boolean compactedAgain = recentCompactions > 1;
+        recentCompactions = 0;
+        if (compactedAgain) onCompacted();
+    }
+
+    /** The message must follow all events up to its revision. */
+    private void sendPublished(ActorRef<WatchStream.Command> stream, ProgressNotifier.Cause cause) {
+        var subscriber = subscribers.get(stream);
         if (subscriber != null && subscriber.deliveryCount() > 0) deliver(subscriber);
-        request.stream().tell(new WatchStream.PublishedUpTo(publishedRevision, request.manual()));
+        stream.tell(new WatchStream.PublishedUpTo(publishedRevision, cause));
     }
 
     private void deliver(Subscriber subscriber) {

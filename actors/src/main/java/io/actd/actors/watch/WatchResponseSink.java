@@ -36,6 +36,11 @@ public interface WatchResponseSink {
         return null;
     }
 
+    /** Returns whether watches without {@code progress_notify} get all the notifications of spec W-38 too. */
+    default boolean acceptsUnrequestedProgress() {
+        return false;
+    }
+
     /** Returns the executor for the stream's reads of the store; empty if it needs no share of its own. */
     default Optional<Executor> executor() {
         return Optional.empty();

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * watch gets its events in order, exactly once and without gaps, until it is canceled or its next revision is
  * compacted.
  *
- * <p>Senders: the API layer sends {@link Request}, {@link Delivered} and {@link Closed}. The hub, which is the parent,
- * sends live events.
+ * <p>Senders: the API layer sends {@link Request}, {@link Delivered}, {@link Drain} and {@link Closed}. The hub, which
+ * is the parent, sends live events.
  *
  * <p>{@link Watchers} has the state of each watch. A synced watch gets its events from the {@link LiveEventSender}. An unsynced one
  * gets them in pages of history, which are read for all watches that lag by about the same amount. A revision that is too large for
@@ -69,6 +69,13 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         INSTANCE
     }
 
+    /**
+     * The member is about to end the RPC, so the watches are told from where they can resume (spec W-38).
+     *
+     * @param drained run on the stream's thread, once or more, when the sink has delivered that
+     */
+    public record Drain(Runnable drained) implements Command {}
+
     /** The RPC is over: the client canceled it, or its connection closed. */
     public enum Closed implements Command {
         INSTANCE
@@ -87,7 +94,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     record Lagging(long fromRevision) implements Command {}
 
     /** From the hub: all events up to this revision were sent for this stream's registrations. */
-    record PublishedUpTo(long revision, boolean manual) implements Command {}
+    record PublishedUpTo(long revision, ProgressNotifier.Cause cause) implements Command {}
 
     /** The end of a read of the store. */
     sealed interface ReadResult extends Command {
@@ -161,10 +168,11 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         this.live = new LiveEventSender(context, source, settings, watchers, outgoing);
         this.largeRevisions = new LargeRevisionSender(context, source, settings, watchers, outgoing);
         this.progress = new ProgressNotifier(
-                watchers.all(),
+                watchers,
                 source,
                 outgoing,
-                manual -> hub.tell(new WatchHub.GetPublished(context.getSelf(), manual)));
+                sink.acceptsUnrequestedProgress(),
+                cause -> hub.tell(new WatchHub.GetPublished(context.getSelf(), cause)));
     }
 
     @Override
@@ -193,6 +201,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         switch (message) {
             case Request request -> requests.add(request);
             case Delivered delivered -> outgoing.onDelivered();
+            case Drain drain -> progress.drain(drain.drained());
             case Closed closed -> {
                 return false;
             }
@@ -227,6 +236,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     /** Does all work that is now possible, because the last message may have freed capacity or added work. */
     private void makeProgress() {
         live.sendReady();
+        if (!live.isLoading()) progress.sendPending();
         outgoing.flush();
         if (live.isLoading()) return;
         if (unacknowledged != null) hub.tell(new WatchHub.Handled(getContext().getSelf(), unacknowledged));
@@ -300,6 +310,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         if (!watch.announced) {
             watch.announced = true;
             if (watch.spec.startRevision() == 0) watch.next = published + 1; // spec W-5
+            watch.resumeRevision = watch.spec.startRevision() == 0 ? published : watch.next;
             outgoing.add(WatchResponses.created(source.headers().at(published), watch.spec.id())); // spec W-6
             requestDone();
         }
@@ -312,12 +323,8 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     }
 
     private void onPublishedUpTo(PublishedUpTo published) {
-        if (published.manual()) {
-            progress.respond(published.revision());
-            requestDone();
-        } else {
-            progress.sendDue(published.revision());
-        }
+        progress.onPublished(published.revision(), published.cause());
+        if (published.cause() == ProgressNotifier.Cause.REQUEST) requestDone();
     }
 
     // ---- catching up from history
@@ -353,8 +360,16 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         else if (served) watchers.advance(watch, selected.nextRevision(), storeRevision);
     }
 
-    /** Cancels a watch whose next revision is compacted (spec W-25). Its ID can be reused immediately (spec W-26). */
+    /**
+     * Cancels a watch whose next revision is compacted (spec W-25), unless it has certainly missed nothing (spec W-39).
+     * Its ID can be reused immediately (spec W-26).
+     */
     private void onCompacted(Watcher watch, long compactedRevision) {
+        var range = watch.spec.range();
+        if (range.isSingle() && source.store().get().isUnchanged(range.key(), watch.next, compactedRevision)) {
+            watchers.advance(watch, compactedRevision + 1, source.revision());
+            return;
+        }
         watchers.cancel(watch);
         outgoing.add(WatchResponses.compacted(source.headers().at(0), watch.spec.id(), compactedRevision));
     }

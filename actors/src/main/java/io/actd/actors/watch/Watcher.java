@@ -30,6 +30,11 @@ final class Watcher {
      * from history. So every event is sent exactly once (spec W-14).
      */
     long next;
+    /**
+     * The lowest revision from which a client would resume the watch, given the responses so far. After a response
+     * without events, some clients resume at the revision of its header, and not at the next one.
+     */
+    long resumeRevision;
     /** The number of its registration at the hub; valid unless LAGGING or CANCELED. */
     long registration;
     /** Whether the created response was sent, which precedes all others (spec W-7). */

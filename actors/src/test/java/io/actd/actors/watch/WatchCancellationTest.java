@@ -9,6 +9,7 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -177,5 +178,24 @@ class WatchCancellationTest {
         fixture.put("k", "1");
         other.expect(0, "PUT k@2");
         fixture.awaitCounts(1, 0, 1);
+    }
+
+    @Test
+    void compactedStartRevision_isAcceptedOnlyForAKeyThatHasNotChanged() { // spec W-39
+        disk.release();
+        fixture.put("quiet", "1");
+        fixture.put("deleted", "1");
+        long start = fixture.put("changed", "1");
+        fixture.delete("deleted");
+        fixture.compact(fixture.put("other", "1"));
+        fixture.removeCompacted();
+        fixture.put("quiet", "2");
+
+        client.created(watch("quiet").setStartRevision(start));
+        client.expect(0, "PUT quiet@7");
+        for (var watch : List.of(watch("changed"), watch("deleted"), watch("quiet", "z"))) {
+            long id = client.created(watch.setStartRevision(start)).getWatchId();
+            assertEquals(compacted(id, 6), client.next());
+        }
     }
 }

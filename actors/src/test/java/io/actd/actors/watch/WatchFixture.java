@@ -170,6 +170,7 @@ final class WatchFixture implements AutoCloseable {
 
     void compact(long revision) {
         assertNull(store.compact(revision));
+        hub.tell(new WatchHub.Compacted());
     }
 
     /** Removes the revisions that the accepted compaction does not keep, unless it has to wait for a reader. */

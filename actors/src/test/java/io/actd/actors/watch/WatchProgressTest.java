@@ -2,9 +2,11 @@ package io.actd.actors.watch;
 
 import static io.actd.actors.watch.WatchClient.watch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.actd.protocol.api.WatchResponse;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -123,5 +125,49 @@ class WatchProgressTest {
         assertEquals(progress(-1, 1), client.next());
         fixture.publish();
         assertEquals(2, client.eventsUpTo(3).size());
+    }
+
+    @Test
+    void compaction_notifiesOnlyQuietWatchesThatAskedForProgress() { // spec W-38
+        client.created(watch("a"));
+        client.created(watch("b").setProgressNotify(true));
+        client.created(watch("a").setProgressNotify(true).setStartRevision(100));
+        client.created(watch("a").setProgressNotify(true));
+        for (int round = 0; round < 20; round++) {
+            long revision = fixture.put("b", "1");
+            fixture.compact(revision);
+            client.expect(1, "PUT b@" + revision);
+            assertEquals(progress(3, revision), client.next());
+        }
+        client.expectNothing();
+    }
+
+    @Test
+    void compactionWhileUnsynced_notifiesAfterTheCatchUp() { // spec W-38
+        fixture.puts(3);
+        client.created(watch("a").setStartRevision(2).setProgressNotify(true));
+        var reading = disk.take();
+        fixture.compact(2);
+        client.created(watch("b")); // passes through the hub after the compaction
+        reading.run();
+        assertEquals(progress(0, 4), client.next());
+    }
+
+    @Test
+    void drain_notifiesAllWatchesBehindTheCompactionAtTheClientsPace() { // spec W-38
+        int watches = 2 * WatchFixture.SETTINGS.queue().responses() + 1;
+        for (int i = 0; i < watches; i++) client.created(watch("a"));
+        fixture.compact(fixture.put("b", "1"));
+        client.created(watch("can resume already"));
+        fixture.put("b", "2");
+
+        var drained = new CompletableFuture<Integer>();
+        client.stopReading();
+        client.tell(new WatchStream.Drain(() -> drained.complete(client.inbox.size())));
+        assertFalse(drained.isDone());
+        client.startReading();
+
+        assertEquals(watches, drained.join());
+        for (int i = 0; i < watches; i++) assertEquals(progress(i, 3), client.next());
     }
 }

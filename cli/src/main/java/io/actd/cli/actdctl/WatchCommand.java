@@ -133,7 +133,7 @@ final class WatchCommand extends ClientCommand {
                 .setRangeEnd(range.end())
                 .setFragment(true)
                 .setPrevKv(options.prevKv)
-                .setProgressNotify(options.progressNotify);
+                .setProgressNotify(true); // so that it can resume after a compaction
         var position = new WatchPosition(options.revision);
         boolean started = false;
         while (true) {
@@ -146,7 +146,8 @@ final class WatchCommand extends ClientCommand {
                     if (next.getCanceled()) throw canceled(next);
                     started = true;
                     var unseen = position.advance(next);
-                    if (unseen != null) printEvents(unseen);
+                    boolean wanted = next.getEventsCount() > 0 || options.progressNotify || next.getWatchId() < 0;
+                    if (unseen != null && wanted) printEvents(unseen);
                 }
             } catch (RpcException e) {
                 if (e.code() != RpcException.UNAVAILABLE || !started) throw e;

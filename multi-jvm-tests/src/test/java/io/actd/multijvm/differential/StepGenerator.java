@@ -122,6 +122,11 @@ final class StepGenerator {
                 .setPrevKv(random.nextBoolean())
                 .setProgressNotify(random.nextBoolean())
                 .setStartRevision(startRevision());
+        if (create.getRangeEnd().isEmpty()
+                && create.getStartRevision() > 2
+                && create.getStartRevision() < store.compacted()) {
+            create.setStartRevision(2); // no key is older, so actd cancels the watch as etcd does (spec W-39)
+        }
         if (random.nextInt(4) == 0) {
             create.addFilters(FilterType.forNumber(random.nextInt(2)));
         }

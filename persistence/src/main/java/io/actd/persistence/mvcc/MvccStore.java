@@ -316,4 +316,13 @@ public final class MvccStore {
             if (hash.isPresent()) return new HashResult(null, hash.getAsInt(), compacted, at, current);
         }
     }
+
+    /**
+     * Returns whether the index proves that a key has existed without a change in these revisions, both inclusive. They
+     * may be compacted. Nothing is known about those before a restore with {@code --bump-revision}.
+     */
+    public boolean isUnchanged(ByteString key, long fromRevision, long toRevision) {
+        long modRevision = indexReader.modRevisionAt(key, toRevision);
+        return modRevision > 0 && modRevision < fromRevision && fromRevision >= compactor.placeholderRevision;
+    }
 }

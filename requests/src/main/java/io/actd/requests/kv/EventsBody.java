@@ -30,4 +30,11 @@ record EventsBody(OutgoingResponse.InMemory response) implements ResponseBody {
         parts.addAll(ResponseWriter.split(format.end()));
         return parts;
     }
+
+    @Override
+    public boolean isProgressNotification() {
+        return response.events().list().isEmpty()
+                && !response.head().getCreated()
+                && !response.head().getCanceled();
+    }
 }

@@ -52,12 +52,17 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
 
     private final Call call;
     private final Client client;
+    private final boolean resumable;
     private final Function<List<ResponseBody>, CompletableFuture<Void>> writer;
 
-    /** @param writer sends a batch of responses; its future completes when the next may follow */
-    WatchBridge(Call call, Function<List<ResponseBody>, CompletableFuture<Void>> writer) {
+    /**
+     * @param resumable true if the responses go to a client, and false if a part of this member consumes them
+     * @param writer sends a batch of responses; its future completes when the next may follow
+     */
+    WatchBridge(Call call, boolean resumable, Function<List<ResponseBody>, CompletableFuture<Void>> writer) {
         this.writer = writer;
         this.call = call;
+        this.resumable = resumable;
         this.client = call.client();
     }
 
@@ -115,6 +120,8 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
                 return;
             }
             opened.thenAccept(onOpened::invoke);
+            if (resumable)
+                call.drainBeforeFailure(end -> opened.thenAccept(ref -> ref.tell(new WatchStream.Drain(end))));
             call.member().watchHub().tell(new WatchHub.Open(this, opened));
         }
 
@@ -144,6 +151,12 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
         @Override
         public Object client() {
             return client;
+        }
+
+        /** The clients of the JSON gateway skip a response without events. Those of gRPC pass it to the application. */
+        @Override
+        public boolean acceptsUnrequestedProgress() {
+            return resumable && !call.hasWriter();
         }
 
         @Override

@@ -27,8 +27,12 @@ public record WatchKeys(WatchRequest request) implements StreamOperation {
      * responses straight from the watch actor. For any other caller, the flow emits them.
      */
     public static Flow<WatchRequest, ResponseBody, NotUsed> serve(Call call) {
+        return connect(call, true);
+    }
+
+    private static Flow<WatchRequest, ResponseBody, NotUsed> connect(Call call, boolean resumable) {
         var emitted = new PushStage<ResponseBody>();
-        var bridge = new WatchBridge(call, batch -> {
+        var bridge = new WatchBridge(call, resumable, batch -> {
             var written = call.tryWrite(batch);
             return written != null ? written : emitted.offer(batch);
         });
@@ -63,6 +67,6 @@ public record WatchKeys(WatchRequest request) implements StreamOperation {
 
     @Override
     public Source<ResponseBody, NotUsed> open(Call call) {
-        return Source.single(request).via(serve(call));
+        return Source.single(request).via(connect(call, false));
     }
 }

@@ -28,7 +28,7 @@ public final class Compactor {
     final Environment environment;
     final KeyIndex index;
     /** The revision of the {@link RevisionRecords#retainPlaceholder retained placeholder}, or -1. */
-    final long placeholderRevision;
+    public final long placeholderRevision;
 
     final StoreSpace space;
     final IndexCheckpoint checkpoint;

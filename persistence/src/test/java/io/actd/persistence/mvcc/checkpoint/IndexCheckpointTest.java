@@ -1,6 +1,7 @@
 package io.actd.persistence.mvcc.checkpoint;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -278,6 +279,15 @@ final class IndexCheckpointTest {
         member.crash();
         newScrub().step();
         assertEquals(List.of(key(0).key(), key(1).key()), damagedKeys());
+    }
+
+    @Test
+    void bumpedRevision_keyIsKnownAsUnchangedOnlyFromThere() { // spec W-39
+        put(member, 0, 1, 10);
+        bumpRevision(true);
+        long bumped = member.store.revision();
+        assertFalse(member.store.isUnchanged(key(0).key(), bumped - 1, bumped));
+        assertTrue(member.store.isUnchanged(key(0).key(), bumped, bumped));
     }
 
     private void bumpRevision(boolean retained) {
