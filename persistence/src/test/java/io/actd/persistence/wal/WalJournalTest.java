@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.actd.persistence.testkit.SimulatedDisk.Operation;
 import io.actd.raft.HardState;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.typed.PersistenceId;
@@ -57,7 +59,18 @@ class WalJournalTest {
             var probe = kit.<Long>createTestProbe();
             writer.tell(new Command.Write(batch(null, entry(1, 2, 20)), probe.ref()));
             probe.expectTerminated(writer);
-            probe.expectNoMessage(java.time.Duration.ZERO);
+            probe.expectNoMessage(Duration.ZERO);
+        });
+    }
+
+    @Test
+    void syncTakesADay_writerContinues() {
+        fixture.create(WalFixture.SMALL).close();
+        inSystem((kit, writer) -> {
+            fixture.disk.onEveryOperation((operation, path) -> {
+                if (operation == Operation.SYNC) ManualTime.get(kit.system()).timePasses(Duration.ofDays(1));
+            });
+            for (int i = 1; i <= 3; i++) write(kit, writer, batch(null, entry(1, i, 20)));
         });
     }
 
@@ -66,7 +79,7 @@ class WalJournalTest {
     }
 
     private void inSystem(Scenario scenario) {
-        var kit = ActorTestKit.create();
+        var kit = ActorTestKit.create(ManualTime.config());
         try (var wal = fixture.open(WalFixture.SMALL)) {
             WalExtension.get(kit.system()).register(wal);
             scenario.run(kit, kit.spawn(Behaviors.setup(context -> new Writer()), "writer"));
