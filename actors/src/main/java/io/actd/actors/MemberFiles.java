@@ -76,7 +76,7 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
                 wal = Wal.open(environment, config.walDir(), options);
             }
             return new MemberFiles(identity, wal, state, stores, store.name());
-        } catch (RuntimeException | LinkageError failure) {
+        } catch (Throwable failure) {
             try (var openLog = wal;
                     var openStore = state) {
                 throw failure;

@@ -72,7 +72,7 @@ record StoreOpener(
             if (state.isCorrupt() && (forced || isAlone(state.membership())))
                 throw new CorruptStoreException("the store " + store.name() + " is marked as corrupt");
             return new Opened(state, store.name());
-        } catch (RuntimeException | LinkageError failure) {
+        } catch (Throwable failure) {
             try (var backend = store.backend()) {
                 throw failure;
             }

@@ -1,6 +1,7 @@
 package io.actd.statemachine;
 
 import com.google.common.collect.Iterables;
+import com.google.common.io.Closer;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BufferedBackend;
@@ -35,10 +36,14 @@ import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.range.ResponseHeaders;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -87,6 +92,9 @@ public final class StateMachine implements AutoCloseable {
     private final Options options;
     private final ResponseHeaders headers;
     private final OpenReaders readers = new OpenReaders();
+
+    /** The open stores besides the current one, which await their installation or have been replaced. */
+    private final Queue<BufferedBackend> otherStores = new ConcurrentLinkedQueue<>();
 
     /** The fields of an entry that belong to extensions which this member lacks. */
     private final List<FieldDescriptor> foreignFields;
@@ -138,7 +146,7 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** A store that is not in use: one that is ready to be installed, or one that was replaced. */
-    public static final class LoadedStore implements AutoCloseable {
+    public final class LoadedStore implements AutoCloseable {
         private final AppliedState state;
 
         private LoadedStore(AppliedState state) {
@@ -157,19 +165,27 @@ public final class StateMachine implements AutoCloseable {
         @Override
         public void close() {
             state.backend.discard();
+            otherStores.remove(state.backend);
         }
     }
 
     /**
-     * Loads another store, so that it can be {@link #install installed}. Blocking I/O.
+     * Loads another store, so that it can be {@link #install installed}. Blocking I/O. The store is closed if this
+     * fails, and otherwise with the state machine at the latest.
      */
     public LoadedStore load(BufferedBackend other) {
-        var loaded = AppliedState.load(other, environment, options, headers);
-        // A resumed transfer leaves garbage, for which the first write through this member would raise NOSPACE.
-        boolean nearQuota = options.quotaBytes() > 0 && other.sizeBytes() > options.quotaBytes() / 10 * 9;
-        if (nearQuota && loaded.store.space().isFragmented(true))
-            loaded.store.space().defragment(true, nanos -> {});
-        return new LoadedStore(loaded);
+        try {
+            var loaded = AppliedState.load(other, environment, options, headers);
+            // A resumed transfer leaves garbage, for which the first write through this member would raise NOSPACE.
+            boolean nearQuota = options.quotaBytes() > 0 && other.sizeBytes() > options.quotaBytes() / 10 * 9;
+            if (nearQuota && loaded.store.space().isFragmented(true))
+                loaded.store.space().defragment(true, nanos -> {});
+            otherStores.add(other);
+            return new LoadedStore(loaded);
+        } catch (Throwable failure) {
+            other.discard();
+            throw failure;
+        }
     }
 
     /** Returns whether the current store has no key index any more. It cannot be read or applied to until a newer one is installed. */
@@ -197,6 +213,8 @@ public final class StateMachine implements AutoCloseable {
                 newer.state.consistentIndex.index(),
                 before.consistentIndex.index());
         newer.state.store.operations().addAll(before.store.operations());
+        otherStores.add(before.backend);
+        otherStores.remove(newer.state.backend);
         current = newer.state;
         newer.state.registerGauges(environment.memory());
         return new LoadedStore(before);
@@ -527,16 +545,18 @@ public final class StateMachine implements AutoCloseable {
     /** Like {@link #close()}, and optionally brings the checkpoint of the key index up to date. */
     public void close(boolean savesCheckpoint) {
         var state = current;
-        try {
+        try (var closer = Closer.create()) {
+            for (var other : otherStores) closer.register(other::discard);
+            closer.register(state.backend::discard);
+            closer.register(readers::closeAll);
             // The changes of an entry that has failed halfway must not become durable, and a flush may need the index.
             if (applyingSinceNanos.get() != 0 || isCorrupt() || awaitsInstall() || appliedIndex() > persistedIndex)
                 return;
             state.prepareFlush();
             if (state.backend.flushAll() && savesCheckpoint)
                 state.store.checkpoint().saveBeforeClose();
-        } finally {
-            readers.closeAll();
-            state.backend.discard();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

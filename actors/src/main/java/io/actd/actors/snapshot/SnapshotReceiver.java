@@ -137,8 +137,6 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         if (signal instanceof PostStop) {
             interrupt();
             closeComplete();
-            if (opened != null && !isApplied(opened.metadata()))
-                opened.snapshot().state().close();
         }
         return this;
     }
@@ -332,7 +330,6 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
             loaded.close();
         } catch (UncheckedIOException e) {
             getContext().getLog().error("failed to load received snapshot at index {}", metadata.index(), e);
-            backend.close();
         }
         deletePendingUpTo(Long.MAX_VALUE);
         if (dependencies.state().awaitsInstall())

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.OperationTimer;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
+import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.BlobBackend;
@@ -365,5 +367,29 @@ class SnapshotInstallTest {
                 BackendClosedException.class,
                 () -> old.reader().history(1, false).read(Span.of(1, old.revision()), event -> 1, 1000));
         assertTrue(String.valueOf(thrown.getMessage()).contains("closed"));
+    }
+
+    @Test
+    void loadFailsWithAnError_storeIsClosed() {
+        var backend = stores.open("other").backend();
+        var failing = Reflection.newProxy(Backend.class, (proxy, method, arguments) -> {
+            if (method.getName().equals("scan")) throw new StackOverflowError();
+            return method.invoke(backend, arguments);
+        });
+        assertThrows(
+                StackOverflowError.class, () -> state.load(new BufferedBackend(failing, environment.failpoints())));
+        stores.open("other").backend().close();
+    }
+
+    @Test
+    void memberStopsDuringInstallations_allStoresAreClosed() {
+        write(10);
+        var installed = received();
+        state.install(installed.state());
+        write(10);
+        var loaded = received();
+        state.close();
+        for (var name : List.of("db", installed.name(), loaded.name()))
+            stores.open(name).backend().close();
     }
 }

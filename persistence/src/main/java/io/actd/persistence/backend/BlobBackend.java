@@ -259,8 +259,9 @@ public final class BlobBackend implements Backend {
     @Override
     public void close() {
         damage.setListener(null);
-        database.close();
-        files.close();
+        try (files) {
+            database.close();
+        }
     }
 
     private final class BlobView implements View {

@@ -2,6 +2,7 @@ package io.actd.persistence.backend;
 
 import com.google.common.collect.SortedMultiset;
 import com.google.common.collect.TreeMultiset;
+import com.google.common.io.Closer;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.actd.persistence.environment.Disk;
 import java.io.IOException;
@@ -179,8 +180,8 @@ final class BlobFiles implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        try {
-            for (var file : open.values()) file.close();
+        try (var closer = Closer.create()) {
+            for (var file : open.values()) closer.register(file::close);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot close " + directory, e);
         }

@@ -182,7 +182,7 @@ public final class LevelDbBackend implements Backend {
             if (engine == StorageEngine.LEVELDB) LevelDbIndexVerifier.check(db, directory, PROBE_BYTES);
             LevelDbLogs.record(directory, LevelDbLogs.list(directory));
             disk.syncDirectory(directory);
-        } catch (IOException | CorruptStoreException e) {
+        } catch (Throwable e) {
             db.close();
             throw e;
         }
@@ -238,7 +238,7 @@ public final class LevelDbBackend implements Backend {
         try {
             cursor.seek(from);
             return cursor;
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             cursor.close();
             throw e;
         }

@@ -1,8 +1,8 @@
 package io.actd.persistence.backend;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Counts the active uses of a native resource, so that it is freed only when none is left. A native call after that
@@ -36,11 +36,7 @@ final class NativeResourceGuard {
             if (closing) return false;
             closing = true;
         }
-        try {
-            if (permits.tryAcquire(ALL, timeout.toNanos(), TimeUnit.NANOSECONDS)) return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        if (Uninterruptibles.tryAcquireUninterruptibly(permits, ALL, timeout)) return true;
         throw new IllegalStateException((ALL - permits.availablePermits()) + " cursors or views are still open");
     }
 }

@@ -191,10 +191,11 @@ public final class SplitBackend implements Backend {
                         directory, "its revisions are from after a compaction, and its other records from before");
             }
             return store;
-        } catch (RuntimeException e) {
-            if (revisions != null) revisions.close();
-            main.close();
-            throw e;
+        } catch (Throwable e) {
+            try (main;
+                    var opened = revisions) {
+                throw e;
+            }
         }
     }
 
@@ -235,7 +236,7 @@ public final class SplitBackend implements Backend {
             try {
                 sameWatermark = before.covers(Watermark.read(main).newest);
                 view = new SplitView(mainPart, revisions.view(), before);
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 mainPart.close();
                 throw e;
             }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.util.Optional;
 import org.fusesource.leveldbjni.JniDBFactory;
 import org.iq80.leveldb.DB;
-import org.iq80.leveldb.DBException;
 import org.iq80.leveldb.Options;
 import org.iq80.leveldb.ReadOptions;
 import org.iq80.leveldb.WriteOptions;
@@ -26,7 +25,7 @@ public enum StorageEngine {
                 db.get(new byte[] {0}, new ReadOptions());
                 db.write(nothing, new WriteOptions().sync(true));
                 return db;
-            } catch (DBException e) {
+            } catch (Throwable e) {
                 db.close();
                 throw e;
             }

@@ -79,7 +79,7 @@ public final class BoltFile implements Closeable {
         var file = FileChannel.open(path);
         try {
             return new BoltFile(file);
-        } catch (IOException | RuntimeException e) {
+        } catch (Throwable e) {
             file.close();
             throw e;
         }

@@ -133,6 +133,6 @@ final class SegmentList implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (var segment : locked) segment.file().close();
+        WalOpener.closeAll(locked);
     }
 }

@@ -3,6 +3,7 @@ package io.actd.persistence.wal;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Disk.DiskFile;
 import io.actd.persistence.environment.Failpoints;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * pays off only for small syncs. While the syncs are large, the next segment is therefore a sparse file. If they become
  * small again, the sparse segment is filled with zeros in steps, just ahead of the records.
  */
-final class SegmentPreallocator {
+final class SegmentPreallocator implements Closeable {
     /** About as much as a journaling file system writes to allocate blocks. */
     private static final long LARGE_SYNC_BYTES = 16 << 10;
 
@@ -46,6 +47,9 @@ final class SegmentPreallocator {
     private long bytesPerSync;
     /** The current segment may have holes from this offset on. */
     private long allocatedBytes = Long.MAX_VALUE;
+
+    /** The newest spare, which nothing else closes if the WAL fails before it has become a segment. */
+    private volatile @Nullable DiskFile lastFile;
 
     SegmentPreallocator(Disk disk, Path directory, WalOptions options, Failpoints failpoints) {
         this.disk = disk;
@@ -116,17 +120,26 @@ final class SegmentPreallocator {
     }
 
     /** Deletes the unused spare segment. */
-    void close() throws IOException {
+    void deleteSpare() throws IOException {
         if (pending == null || pending.state() == Future.State.FAILED) return;
         var spare = take();
         spare.file().close();
         disk.delete(spare.path());
     }
 
+    /** Releases the spare segment and its lock, without writing to the disk. */
+    @Override
+    public void close() throws IOException {
+        if (pending != null) pending.cancel(false);
+        var file = lastFile;
+        if (file != null) file.close();
+    }
+
     private Spare allocate(Path path, boolean withoutZeros) {
         try {
             boolean sparse = withoutZeros && disk.usableBytes(directory) >= MIN_FREE_BYTES_FOR_SPARSE;
             var file = disk.open(path);
+            lastFile = file;
             try {
                 if (!file.tryLock()) throw new IOException(path + " is locked by another process");
                 file.truncate(0); // a leftover file may contain anything

@@ -63,6 +63,7 @@ public final class Wal implements AutoCloseable {
         this.preallocator = new SegmentPreallocator(environment.disk(), directory, options, environment.failpoints());
         this.segmentBytes = Math.min(segments.tail().file().size(), options.segmentBytes());
         this.writer = new SegmentWriter(segments.tail().file(), opened.endBytes(), opened.crc());
+        segments.release(snapshotIndex, snapshotIndex);
         this.extent = new Extent(segments.all(), opened.endBytes());
     }
 
@@ -112,7 +113,7 @@ public final class Wal implements AutoCloseable {
         try {
             var absolute = directory.toAbsolutePath();
             createFiles(environment, absolute, metadata, options, initial);
-            return new Wal(environment, absolute, options, openForAppend(environment, absolute, options));
+            return openForAppend(environment, absolute, options);
         } catch (IOException e) {
             throw new WalWriteException("create", directory, e);
         }
@@ -127,12 +128,7 @@ public final class Wal implements AutoCloseable {
      */
     public static Wal open(Environment environment, Path directory, WalOptions options) {
         try {
-            var absolute = directory.toAbsolutePath();
-            var wal = new Wal(environment, absolute, options, openForAppend(environment, absolute, options));
-            long snapshotIndex = wal.recovered().snapshot().index();
-            wal.segments.release(snapshotIndex, snapshotIndex);
-            wal.extent = new Extent(wal.segments.all(), wal.extent.endBytes());
-            return wal;
+            return openForAppend(environment, directory.toAbsolutePath(), options);
         } catch (IOException e) {
             throw new WalWriteException("open", directory, e);
         }
@@ -220,11 +216,12 @@ public final class Wal implements AutoCloseable {
     /** Makes the last commit index durable and unlocks the files. Idempotent. */
     @Override
     public synchronized void close() {
-        try (segments) {
+        try (segments;
+                preallocator) {
             if (usable) {
                 usable = false;
                 segments.tail().file().sync();
-                preallocator.close();
+                preallocator.deleteSpare();
             }
         } catch (IOException e) {
             throw new WalWriteException("close", segments.tail().path(), e);
@@ -344,8 +341,13 @@ public final class Wal implements AutoCloseable {
         writer.writeMetadata(metadata);
     }
 
-    private static WalOpener.Opened openForAppend(Environment environment, Path directory, WalOptions options)
-            throws IOException {
-        return new WalOpener(environment.disk(), directory).openForAppend(options, environment.failpoints());
+    private static Wal openForAppend(Environment environment, Path directory, WalOptions options) throws IOException {
+        var opened = new WalOpener(environment.disk(), directory).openForAppend(options, environment.failpoints());
+        try {
+            return new Wal(environment, directory, options, opened);
+        } catch (Throwable failure) {
+            WalOpener.closeAll(opened.segments());
+            throw failure;
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.actd.persistence.wal;
 
+import com.google.common.io.Closer;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.wal.SegmentReader.ReadResult;
@@ -281,7 +282,10 @@ final class WalOpener {
         disk.syncDirectory(directory.resolveSibling("."));
     }
 
-    private static void closeAll(List<Segment> segments) throws IOException {
-        for (var segment : segments) segment.file().close();
+    /** Closes all files, even if some fail. */
+    static void closeAll(Iterable<Segment> segments) throws IOException {
+        try (var closer = Closer.create()) {
+            for (var segment : segments) closer.register(segment.file()::close);
+        }
     }
 }

@@ -459,4 +459,23 @@ class WalTest {
         }
         assertEquals(4, fixture.reopened(SMALL).entries().size());
     }
+
+    @Test
+    void closedAfterAFailure_releasesTheSpareSegment() {
+        var files = new WalFixture();
+        files.failpoints.arm("wal-before-cut-rename", name -> {
+            throw new IllegalStateException(name);
+        });
+        try (var wal = files.create(WalFixture.SMALL)) {
+            assertThrows(IllegalStateException.class, () -> appendSeveralSegments(wal));
+        }
+        files.failpoints.disarm("wal-before-cut-rename");
+        try (var wal = files.open(WalFixture.SMALL)) {
+            appendSeveralSegments(wal);
+        }
+    }
+
+    private static void appendSeveralSegments(Wal wal) {
+        for (int i = 1; i <= 30; i++) wal.append(batch(null, entry(1, i, 1000)));
+    }
 }

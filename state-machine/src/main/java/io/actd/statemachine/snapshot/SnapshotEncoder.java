@@ -85,7 +85,7 @@ public final class SnapshotEncoder implements AutoCloseable {
             encoder.checkpoint = file;
             encoder.checkpointBytes = bytes;
             return encoder;
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             closeQuietly(file);
             throw e;
         }

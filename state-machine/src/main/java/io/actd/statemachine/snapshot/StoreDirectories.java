@@ -88,6 +88,9 @@ public final class StoreDirectories {
                 LOG.warn("failed to read store {}", parent.resolve(name), e);
                 if (unreadable == null) unreadable = e;
                 if (store != null) store.backend().close();
+            } catch (Throwable e) {
+                if (store != null) store.backend().close();
+                throw e;
             }
         }
         if (unreadable != null) throw unreadable;
@@ -207,7 +210,7 @@ public final class StoreDirectories {
         var backend = open(nameOf(pendingIndex)).backend();
         try {
             return new SnapshotRestorer(backend, environment, clusterId, metadata);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             try (backend) {
                 throw e;
             }
