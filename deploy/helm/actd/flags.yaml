@@ -167,7 +167,6 @@ v2-deprecation: string
 voter-grace-period: duration
 voters: uint
 wal-dir: string
-warm-up-duration: duration
 warning-apply-duration: duration
 warning-unary-request-duration: duration
 watch-progress-notify-interval: duration

@@ -1,4 +1,4 @@
-{{/* helm upgrade --reuse-values does not add new defaults, so the templates must also work without the values that were added after 0.3.0. */}}
+{{/* helm upgrade --reuse-values does not add new defaults, so the templates must also work without the values that were added after 0.4.0. */}}
 
 {{- define "actd.name" -}}
 {{ .Values.nameOverride | default "actd" }}

@@ -19,7 +19,7 @@ public record ServerVersion(int major, int minor, int level, String release) imp
     public static final String ACTD = "0.4.0";
 
     /** The oldest release of actd whose data this build reads. */
-    public static final String OLDEST_ACTD = "0.3.0";
+    public static final String OLDEST_ACTD = "0.4.0";
 
     /** The cluster version until the versions of all members are known (spec MT-17). */
     public static final ServerVersion LOWEST = new ServerVersion(3, 0);

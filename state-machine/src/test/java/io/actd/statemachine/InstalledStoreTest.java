@@ -218,7 +218,6 @@ class InstalledStoreTest {
 
     enum Checkpoint {
         SENT,
-        NOT_ACCEPTED,
         DAMAGED
     }
 
@@ -239,7 +238,6 @@ class InstalledStoreTest {
             if (checkpoint == Checkpoint.DAMAGED)
                 Files.write(directory.resolve("db/checkpoint/index"), new byte[20], StandardOpenOption.WRITE);
             try (var snapshot = SnapshotEncoder.of(sender, StateMachineFixture.CLUSTER_ID, 64)) {
-                if (checkpoint != Checkpoint.NOT_ACCEPTED) snapshot.includeCheckpoint();
                 receiver.install(received(directories, receiver, snapshot)).close();
             }
             assertEquals(

@@ -206,7 +206,6 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         lastAckNanos = now();
         // The receiver requests chunks that it has already acknowledged, so it has restarted.
         if (ack.getNextSeq() == 0 && nextSeq > inFlight.size() + lost.size()) return fail("receiver restarted");
-        if (ack.getAcceptsCheckpoint()) encoder.includeCheckpoint();
         if (!ack.getResumeAfter().isEmpty())
             encoder.resumeAfter(ack.getResumeAfter().toByteArray());
         for (var chunks : List.of(inFlight, lost)) {

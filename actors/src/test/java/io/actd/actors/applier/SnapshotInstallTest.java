@@ -175,7 +175,6 @@ class SnapshotInstallTest {
         if (flush != null) flush.run();
         leader.store().checkpoint().saveBeforeClose();
         try (var encoder = SnapshotEncoder.of(leader, 9, SnapshotEncoder.CHUNK_BYTES)) {
-            encoder.includeCheckpoint();
             try (var restorer = stores.newRestorer(9, encoder.metadata())) {
                 SnapshotEncoder.Chunk chunk;
                 do {

@@ -57,7 +57,6 @@ public final class SnapshotEncoder implements AutoCloseable {
     private long checkpointBytes;
 
     private long checkpointOffset;
-    private boolean includesCheckpoint;
     private int nextBucket;
     private Backend.@Nullable Cursor records;
     private long recordCount;
@@ -74,7 +73,7 @@ public final class SnapshotEncoder implements AutoCloseable {
 
     /**
      * Starts a snapshot of the records that are flushed so far. They cover at least all entries that the WAL may have
-     * discarded.
+     * discarded. The checkpoint of the key index follows them, so that the receiver need not read them again.
      */
     public static SnapshotEncoder of(StateMachine state, long clusterId, int chunkBytes) {
         var checkpoint = state.store().checkpoint();
@@ -116,11 +115,6 @@ public final class SnapshotEncoder implements AutoCloseable {
     /** From now on, encodes the revisions up to this {@link SnapshotRestorer#resumeAfter key} without their values. */
     public void resumeAfter(byte[] key) {
         resumeAfter = key;
-    }
-
-    /** Appends the checkpoint of the key index to the records, so that the receiver need not read them again. Release 0.3.0 cannot decode it. */
-    public void includeCheckpoint() {
-        includesCheckpoint = true;
     }
 
     /** Returns the next chunk. Must not be called after the last one. */
@@ -185,7 +179,7 @@ public final class SnapshotEncoder implements AutoCloseable {
 
     /** Returns false at the end of the file, or if it cannot be read. The receiver then reads the records that its part does not cover. */
     private boolean encodeCheckpointPart() {
-        if (checkpoint == null || !includesCheckpoint || checkpointOffset == checkpointBytes) return false;
+        if (checkpoint == null || checkpointOffset == checkpointBytes) return false;
         var part = ByteBuffer.allocate((int) Math.min(chunkBytes, checkpointBytes - checkpointOffset));
         try {
             if (checkpoint.read(part, checkpointOffset) <= 0) return false;

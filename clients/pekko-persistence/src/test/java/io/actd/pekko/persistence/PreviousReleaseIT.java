@@ -28,8 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * An application continues on the keys that the plugins of release 0.3.0 have written. There, the entity {@code till|1} sold two apples and
- * saved a snapshot, and a projection counted them. The entity then sold an apple and a plum, and deleted its first event.
+ * An application continues on the keys that an earlier build of the plugins has written. There, the entity
+ * {@code till|1} sold two apples and saved a snapshot, and a projection counted them. The entity then sold an apple and
+ * a plum, and deleted its first event.
  */
 @ActdTest
 @Tag("slow")
@@ -40,7 +41,7 @@ class PreviousReleaseIT {
     @BeforeAll
     static void open(ActdCluster cluster, Store store) throws IOException {
         var lines = Resources.readLines(
-                Resources.getResource(PreviousReleaseIT.class, "keys-0.3.0.csv"), StandardCharsets.US_ASCII);
+                Resources.getResource(PreviousReleaseIT.class, "previous-keys.csv"), StandardCharsets.US_ASCII);
         for (long revision = 2; revision <= 8; revision++) {
             var transaction = store.when().then(Op.put("other", ""));
             for (var line : lines) {

@@ -46,8 +46,8 @@ public final class RevisionRecords {
     }
 
     /**
-     * Makes a new store keep and hash its newest placeholder, which etcd treats as the current value of the empty key. A store
-     * without this mark drops its placeholders, because its hash must equal that of peers that run actd 0.3.0.
+     * Makes a new store keep and hash its newest placeholder, which etcd treats as the current value of the empty key.
+     * A compaction drops all others.
      */
     public static void retainPlaceholder(byte[] key, BucketWriter store) {
         store.put(Bucket.META, PLACEHOLDER, key);
