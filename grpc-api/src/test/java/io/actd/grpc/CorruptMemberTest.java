@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.api.WatchRequest;
@@ -63,6 +65,23 @@ class CorruptMemberTest {
             assertEquals("UNAVAILABLE " + EtcdError.INSTALLING_SNAPSHOT.text(), errorOf(() -> calls.get("k")));
             assertEquals(200, get(server, "/livez").statusCode());
             assertEquals(503, get(server, "/readyz").statusCode());
+        }
+    }
+
+    @Test
+    void storeIsCorruptAfterACompaction_quietWatchIsToldItsProgress(@TempDir Path dir) throws Exception { // spec W-38
+        try (var server = TestServer.start(dir)) {
+            var events = new ReceivedResponses<WatchRequest, WatchResponse>();
+            StreamCallsTest.watch(server.channel(), events).onNext(StreamCallsTest.create("quiet"));
+            assertTrue(events.next().getCreated());
+            new TestCalls(server).put("other", "v");
+            KVGrpc.newBlockingStub(server.channel())
+                    .compact(CompactionRequest.newBuilder().setRevision(2).build());
+
+            server.member().state().markCorrupt("a test says so");
+
+            assertEquals(2, events.next().getHeader().getRevision());
+            assertEquals("UNAVAILABLE " + CORRUPT, events.status());
         }
     }
 }
