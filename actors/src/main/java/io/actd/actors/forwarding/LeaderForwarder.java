@@ -169,7 +169,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
                 case Forward forward -> onForward(forward);
                 case PeerRequest message -> onPeerRequest(message.request());
                 case PeerResponse result -> onPeerResponse(result.response());
-                case Retry retry -> register(retry.request());
+                case Retry retry -> onRetry(retry.request());
                 case LeaderChanged changed -> onLeaderChanged();
                 case Respond respond -> enqueue(respond.response());
                 case Flush flush -> flush();
@@ -223,6 +223,12 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
         var call = new PendingRequest(
                 forward, clock.nanoTime(), member.state().store().revision());
         send(register(call), call);
+    }
+
+    /** The next leader may be known already. If this member still leads, the request waits for the next tick. */
+    private void onRetry(PendingRequest call) {
+        long id = register(call);
+        if (member.status().leader() != member.memberId()) send(id, call);
     }
 
     /** Tracks a request until it gets a response or times out; returns its new ID. */
