@@ -138,7 +138,9 @@ class LeaseTest {
     void checkpoint_persistsUntilCleared() { // spec L-7, FM-69
         machine.grant(11, 600);
         var applied = checkpoint(11, 400);
-        assertEquals(List.of(), applied.leaseChanges());
+        assertEquals(
+                List.of(new LeaseChange.Checkpointed(new LeaseInfo(11, 600, 0, 0), new LeaseInfo(11, 600, 400, 0))),
+                applied.leaseChanges());
         machine.reopen();
         assertEquals(new LeaseInfo(11, 600, 400, 0), leases().find(11));
         checkpoint(11, 0);

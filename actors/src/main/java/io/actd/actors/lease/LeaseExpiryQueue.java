@@ -14,6 +14,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +34,17 @@ final class LeaseExpiryQueue {
 
     private static final long SPREAD_PER_SECOND = 750;
 
+    /** The multiplier of Fibonacci hashing, which scatters consecutive numbers evenly. */
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
     private final Map<Long, TrackedLease> leases = new HashMap<>();
     private final NavigableSet<TrackedLease> order = new TreeSet<>(BY_QUEUE_TIME);
     /** Leases that wait for their revocation. Clients take turns, and so do the TTLs of a client. */
     private final FairQueue<TrackedLease> expired = new FairQueue<>();
     /** Leases that are long enough to be checkpointed. All have the same interval, so insertion order is time order. */
     private final Set<TrackedLease> checkpointSchedule = new LinkedHashSet<>();
+    /** Leases of earlier terms that this leader has neither renewed nor checkpointed, in time order. */
+    private final Set<TrackedLease> firstCheckpoints = new LinkedHashSet<>();
 
     private final long checkpointMillis;
 
@@ -46,23 +52,45 @@ final class LeaseExpiryQueue {
         this.checkpointMillis = checkpointMillis;
     }
 
-    /**
-     * Builds the queue of a new leader (spec L-6). Each lease gets its checkpointed remaining TTL, or its full TTL if
-     * it has no checkpoint, plus the extension.
-     */
-    static LeaseExpiryQueue forNewLeader(List<LeaseInfo> known, long now, long extensionMillis, long checkpointMillis) {
+    /** Builds the queue of a new leader. Each lease gets its remaining TTL plus the extension (spec L-6). */
+    static LeaseExpiryQueue forNewLeader(
+            List<LeaseInfo> known,
+            ToLongFunction<LeaseInfo> remainingMillis,
+            long now,
+            long extensionMillis,
+            long checkpointMillis) {
         var queue = new LeaseExpiryQueue(checkpointMillis);
         var all = new ArrayList<TrackedLease>(known.size());
         for (var info : known) {
             var lease = new TrackedLease(info.leaseId(), info.ttlSeconds(), info.grantId());
-            long seconds = info.remainingSeconds() > 0 ? info.remainingSeconds() : info.ttlSeconds();
-            lease.expiresAt = expiryOf(now, seconds) + extensionMillis;
+            lease.ttlEndsAt = now + 1 + remainingMillis.applyAsLong(info);
+            lease.expiresAt = Math.max(now, lease.ttlEndsAt + extensionMillis);
             lease.checkpointSeconds = info.remainingSeconds();
             all.add(lease);
         }
         if (all.size() >= MIN_LEASES_TO_SPREAD) spread(all);
         all.forEach(lease -> queue.track(lease, now));
         return queue;
+    }
+
+    /**
+     * Schedules a checkpoint of each lease that a new leader has found, so that the next leader does not restart its
+     * TTL again. It is due after half of the TTL, by when a holder has usually renewed the lease, or after half of the
+     * previous term if that is shorter. Leases with equal times take turns from term to term, because one term may be
+     * too short for all of them.
+     */
+    void scheduleFirstCheckpoints(long now, long previousTermMillis, long term) {
+        if (checkpointMillis == Long.MAX_VALUE) return;
+        checkpointSchedule.clear();
+        for (var lease : all()) {
+            long delayMillis = Math.min(lease.ttlSeconds * 1000, previousTermMillis) / 2;
+            lease.checkpointAt = now + Math.min(delayMillis, checkpointMillis);
+        }
+        all().stream()
+                .sorted(Comparator.<TrackedLease>comparingLong(lease -> lease.checkpointAt)
+                        .thenComparing(lease -> lease.checkpointSeconds > 0)
+                        .thenComparingLong(lease -> (lease.id + term) * GOLDEN_RATIO))
+                .forEachOrdered(firstCheckpoints::add);
     }
 
     /** Delays expiries so that at most {@link #SPREAD_PER_SECOND} leases expire per second. None expires earlier. */
@@ -108,9 +136,11 @@ final class LeaseExpiryQueue {
         var lease = new TrackedLease(leaseId, ttlSeconds, grantId);
         if (before != null) {
             lease.waiters.addAll(before.waiters);
+            lease.checkpointSeconds = before.checkpointSeconds;
             remove(leaseId);
         }
-        lease.expiresAt = expiryOf(now, ttlSeconds);
+        lease.ttlEndsAt = expiryOf(now, ttlSeconds);
+        lease.expiresAt = lease.ttlEndsAt;
         track(lease, now);
         return lease;
     }
@@ -121,17 +151,18 @@ final class LeaseExpiryQueue {
         var lease = leases.remove(leaseId);
         if (lease == null) return null;
         if (lease.queued) order.remove(lease);
+        firstCheckpoints.remove(lease);
         checkpointSchedule.remove(lease);
         return lease;
     }
 
     /** Restores the full TTL of a lease, which must not be expired. */
     void renew(TrackedLease lease, long now) {
+        lease.ttlEndsAt = expiryOf(now, lease.ttlSeconds);
         // The extension from a promotion stays, even if that is more than the full TTL.
-        lease.expiresAt = Math.max(lease.expiresAt - lease.spreadMillis, expiryOf(now, lease.ttlSeconds));
+        lease.expiresAt = Math.max(lease.expiresAt - lease.spreadMillis, lease.ttlEndsAt);
         lease.spreadMillis = 0;
         if (lease.queuedAt > lease.expiresAt && order.remove(lease)) enqueue(lease, lease.expiresAt);
-        lease.checkpointSeconds = 0;
         scheduleCheckpoint(lease, now);
     }
 
@@ -176,6 +207,7 @@ final class LeaseExpiryQueue {
     }
 
     private void scheduleCheckpoint(TrackedLease lease, long now) {
+        firstCheckpoints.remove(lease);
         checkpointSchedule.remove(lease);
         if (lease.expiresAt - now <= checkpointMillis) return;
         lease.checkpointAt = now + checkpointMillis;
@@ -184,26 +216,26 @@ final class LeaseExpiryQueue {
 
     /** Returns up to {@code max} leases whose remaining TTL is due to be checkpointed (spec L-7). */
     List<TrackedLease> pollCheckpoints(long now, int max) {
+        var first = pollDue(firstCheckpoints, now, max);
+        var due = pollDue(checkpointSchedule, now, max - first.size());
+        // Rescheduling dropped the leases that expire within one interval; their last checkpoint stands.
+        due.removeIf(lease -> !checkpointSchedule.contains(lease));
+        due.addAll(first);
+        // A checkpoint that follows a clear in the log would outlast the renewal that waits for the clear.
+        due.removeIf(lease -> !lease.renewals.isEmpty());
+        for (var lease : due)
+            lease.checkpointSeconds =
+                    Math.max(1, Math.min(Math.ceilDiv(lease.ttlEndsAt - now, 1000), lease.ttlSeconds));
+        return due;
+    }
+
+    private List<TrackedLease> pollDue(Set<TrackedLease> schedule, long now, int max) {
         var due = new ArrayList<TrackedLease>();
-        for (var lease : checkpointSchedule) {
+        for (var lease : schedule) {
             if (due.size() == max || lease.checkpointAt > now) break;
             due.add(lease);
         }
         for (var lease : due) scheduleCheckpoint(lease, now);
-        // Rescheduling dropped the leases that expire within one interval; their last checkpoint stands.
-        due.removeIf(lease -> !checkpointSchedule.contains(lease));
-        // A checkpoint that follows a clear in the log would outlast the renewal that waits for the clear.
-        due.removeIf(lease -> lease.clearsInFlight > 0);
-        for (var lease : due) lease.checkpointSeconds = remainingSecondsUp(lease, now);
         return due;
-    }
-
-    /**
-     * Returns the remaining TTL to checkpoint, rounded up. It excludes the extension from the last promotion, which
-     * would otherwise accumulate with each leader change.
-     */
-    private static long remainingSecondsUp(TrackedLease lease, long now) {
-        long max = lease.checkpointSeconds > 0 ? lease.checkpointSeconds : lease.ttlSeconds;
-        return Math.min(max, (lease.expiresAt - now + 999) / 1000);
     }
 }

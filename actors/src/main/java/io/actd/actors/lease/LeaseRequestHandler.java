@@ -32,14 +32,13 @@ record LeaseRequestHandler(
     }
 
     void onCheckpointCleared(Lessor.CheckpointCleared cleared) {
-        cleared.lease().clearsInFlight--;
         if (!cleared.lease().renewals.remove(cleared.keepAlive())) return; // already rejected
         if (cleared.outcome() instanceof Outcome.Failure failure) {
             cleared.keepAlive().reply().complete(failure);
             return;
         }
         cleared.lease().checkpointSeconds = 0;
-        renew(cleared.keepAlive(), cleared.lease());
+        renew(cleared.keepAlive().asConfirmed(), cleared.lease());
     }
 
     /** Lets the waiting keep-alives go to the next leader, because the store for which they wait may hang. */
@@ -61,7 +60,14 @@ record LeaseRequestHandler(
         }
         var lease = findApplied(leases, keepAlive.leaseId());
         var live = lease != null && (lease == kept || !lease.isExpired(leadership.nowMillis())) ? lease : null;
-        if (!keepAlive.confirmed() && (lease == null || mayBeStale())) {
+        if (live != null && live.checkpointSeconds > 0) {
+            // Cleared before the response: otherwise the next leader would expire the renewed lease too early. The
+            // commit also confirms the leadership. The timer restarts now, because a full log may reject the proposal.
+            leases.renew(live, leadership.nowMillis());
+            proposer.clearCheckpoint(
+                    leadership.term(), live, outcome -> new Lessor.CheckpointCleared(live, keepAlive, outcome));
+            live.renewals.add(keepAlive);
+        } else if (!keepAlive.confirmed() && (lease == null || mayBeStale())) {
             // Any write can grant or revoke an implicit lease.
             var leaseIds = lease == null || lease.isImplicit() ? null : List.of(lease.id);
             var confirmed = keepAlive.asConfirmed();
@@ -71,12 +77,6 @@ record LeaseRequestHandler(
             keepAlive.respond(member, 0);
         } else if (live == null) {
             revoker.awaitRevocation(lease, keepAlive);
-        } else if (lease.checkpointSeconds > 0) {
-            // Cleared before the response: otherwise the next leader would expire the renewed lease too early.
-            lease.clearsInFlight++;
-            proposer.clearCheckpoint(
-                    leadership.term(), lease, outcome -> new Lessor.CheckpointCleared(lease, keepAlive, outcome));
-            lease.renewals.add(keepAlive);
         } else {
             leases.renew(lease, leadership.nowMillis());
             metrics.count(MemberCounter.LEASES_RENEWED, 1);
@@ -142,6 +142,16 @@ record LeaseRequestHandler(
         var info = member.state().leases().find(leaseId);
         var lease = leases.find(leaseId);
         return info != null && lease != null && info.grantId() == lease.grantId ? lease : null;
+    }
+
+    /**
+     * Returns whether the queue already has the latest grant of this ID. A late {@link Lessor.Changed} must not replace
+     * it, because the lessor would forget a checkpoint that it has proposed meanwhile.
+     */
+    boolean tracksLatestGrant(long leaseId) {
+        var leases = leadership.leases();
+        var lease = leases == null ? null : findApplied(leases, leaseId);
+        return lease != null && lease.grantId != 0;
     }
 
     /** Tracks a lease whose grant is applied but whose {@link Lessor.Changed} has not arrived. */

@@ -9,7 +9,6 @@ import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.statemachine.lease.LeaseChange;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * member's facade and {@code LeaderForwarder} send client requests.
  *
  * <p>Limits: revocations in flight; checkpoints per tick; waiting requests, beyond which they fail with
- * {@link EtcdError#TOO_MANY_REQUESTS}. A follower keeps no lease state. It rejects requests with
+ * {@link EtcdError#TOO_MANY_REQUESTS}. A follower only times the checkpoints. It rejects requests with
  * {@link EtcdError#NOT_LEADER}, and those that were waiting when it was deposed with {@link EtcdError#LEADER_CHANGED}.
  *
  * <p>On failure: restarted. Waiting requests fail. The leases are in the applied state, and their TTLs restart as after
@@ -113,8 +112,6 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     private static final int CHECKPOINTS_PER_TICK = 500;
 
-    private final TimerScheduler<Command> timers;
-    private final Duration tick;
     private final ReadApi member;
     private final MemberMetrics metrics;
     private final LeaseProposer proposer;
@@ -147,8 +144,6 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
             Clock clock,
             MemberMetrics metrics) {
         super(context);
-        this.timers = timers;
-        this.tick = settings.tick();
         this.member = member;
         this.metrics = metrics;
 
@@ -158,7 +153,8 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         this.requests = new LeaseRequestHandler(member, leadership, proposer, revoker, metrics);
         this.lists = new LeaseListBatcher(leadership, new LeaseListings(member), context.getSelf());
         leadership.recover();
-        startTicks();
+        // The delay is fixed, because after a process pause one tick is enough.
+        timers.startTimerWithFixedDelay(Tick.INSTANCE, settings.tick());
     }
 
     @Override
@@ -211,6 +207,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private void onChange(LeaseChange change) {
         switch (change) {
             case LeaseChange.Granted granted -> onGranted(granted);
+            case LeaseChange.Checkpointed checkpointed -> leadership.onCheckpointed(checkpointed);
             case LeaseChange.Revoked revoked -> onRevoked(revoked.leaseId());
         }
     }
@@ -219,25 +216,20 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         metrics.leaseGranted(granted.ttlSeconds());
         var leases = leadership.leases();
         if (leases == null) return;
-        var lease = leases.grant(granted.leaseId(), granted.ttlSeconds(), granted.grantId(), leadership.nowMillis());
-        lease.clientHash = granted.clientHash();
+        if (!requests.tracksLatestGrant(granted.leaseId()))
+            leases.grant(granted.leaseId(), granted.ttlSeconds(), granted.grantId(), leadership.nowMillis());
+        Objects.requireNonNull(leases.find(granted.leaseId())).clientHash = granted.clientHash();
     }
 
     private void onRevoked(long leaseId) {
         metrics.count(MemberCounter.LEASES_REVOKED, 1);
-        revoker.onRevoked(leaseId);
+        if (!requests.tracksLatestGrant(leaseId)) revoker.onRevoked(leaseId);
     }
 
     private void onPromoted(long term) {
         if (leadership.term() == term) return;
         if (leadership.isLeader()) onDemoted();
         leadership.promote(term);
-        startTicks();
-    }
-
-    /** The first tick on a follower stops them again. The delay is fixed, because after a process pause one tick is enough. */
-    private void startTicks() {
-        if (!timers.isTimerActive(Tick.INSTANCE)) timers.startTimerWithFixedDelay(Tick.INSTANCE, tick);
     }
 
     private void onDemoted() {
@@ -256,18 +248,16 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
             return;
         }
         leadership.detectStall();
-        if (!leadership.isLeader()) startTicks();
         if (leadership.isConfirmed()) action.run();
         else if (parked.size() < MAX_WAITING) parked.add(request);
         else request.reject(EtcdError.TOO_MANY_REQUESTS);
     }
 
     private void onTick() {
+        leadership.nowMillis(); // the clock takes a long time without a reading for a pause
         if (!leadership.isLeader()) {
-            if (member.status().isLeader()) return;
             // The promotion that these requests waited for did not come.
-            rejectParked(EtcdError.LEADER_CHANGED);
-            timers.cancel(Tick.INSTANCE);
+            if (!member.status().isLeader()) rejectParked(EtcdError.LEADER_CHANGED);
             return;
         }
         leadership.detectStall();

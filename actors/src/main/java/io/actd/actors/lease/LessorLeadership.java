@@ -1,42 +1,54 @@
 package io.actd.actors.lease;
 
+import com.google.common.collect.MapMaker;
 import io.actd.actors.api.ReadApi;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
+import io.actd.statemachine.lease.LeaseChange;
+import io.actd.statemachine.lease.LeaseTable.LeaseInfo;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link Lessor}'s state for one term of leadership: whether that leadership is confirmed, and the expiry queue.
  * Leadership is confirmed by a linearizable read, after the promotion and again after each stall of the process
- * (spec L-13). Confined to the lessor.
+ * (spec L-13). On every member, it also times the checkpoints, for a later promotion. Confined to the lessor.
  */
 final class LessorLeadership {
     private final ReadApi member;
     private final LeaseProposer proposer;
     private final LessorSettings settings;
     private final Clock clock;
-    private final long originNanos;
+    private final LeaseClock leaseClock;
+
+    /**
+     * When the checkpointed TTL of a lease ends. The keys are weak and compared by identity, so an entry is void as
+     * soon as a renewal, a revocation or a snapshot replaces the lease's record, even before the lessor learns of it.
+     */
+    private final Map<LeaseInfo, Long> checkpointDeadlines =
+            new MapMaker().weakKeys().makeMap();
 
     /** The term in which the lessor was restarted as leader, or 0. Its earlier proposals may not be applied yet. */
     private long restartedInTerm;
 
     private long term;
+    private long promotedAt;
     private @Nullable LeaseExpiryQueue leases;
     private boolean confirmed;
 
     /** Identifies the confirmation in flight, also across restarts of the lessor; null if there is none. */
     private @Nullable Object attempt;
 
-    private long lastActiveMillis;
+    private long lastActiveNanos;
 
     LessorLeadership(ReadApi member, LeaseProposer proposer, LessorSettings settings, Clock clock) {
         this.member = member;
         this.proposer = proposer;
         this.settings = settings;
         this.clock = clock;
-        this.originNanos = clock.nanoTime();
+        this.leaseClock = new LeaseClock(member, clock, settings.tick());
     }
 
     /** Returns the term in which this member leads; 0 on a follower. */
@@ -61,7 +73,20 @@ final class LessorLeadership {
 
     /** Returns the current time on the expiry queue's scale. */
     long nowMillis() {
-        return (clock.nanoTime() - originNanos) / 1_000_000;
+        return leaseClock.nowMillis();
+    }
+
+    /** An earlier checkpoint still holds if no renewal has cleared it, so the rounding to seconds does not add up. */
+    void onCheckpointed(LeaseChange.Checkpointed change) {
+        long deadline = nowMillis() + 1 + change.after().remainingSeconds() * 1000;
+        Long earlier = checkpointDeadlines.remove(change.before());
+        checkpointDeadlines.put(change.after(), earlier == null ? deadline : Math.min(earlier, deadline));
+    }
+
+    /** Returns the most that earlier leaders can have promised beyond the promotion; negative if that has passed. */
+    private long remainingMillis(LeaseInfo lease) {
+        long seconds = lease.remainingSeconds() > 0 ? lease.remainingSeconds() : lease.ttlSeconds();
+        return Math.min(seconds * 1000, checkpointDeadlines.getOrDefault(lease, Long.MAX_VALUE) - promotedAt);
     }
 
     /** Resumes leadership after a restart of the lessor, for which the Raft role does not repeat its promotion. */
@@ -74,6 +99,7 @@ final class LessorLeadership {
 
     void promote(long newTerm) {
         term = newTerm;
+        promotedAt = nowMillis();
         confirm();
     }
 
@@ -105,13 +131,15 @@ final class LessorLeadership {
         attempt = null;
         if (result.error() != null) return true;
         confirmed = true;
-        lastActiveMillis = nowMillis();
+        lastActiveNanos = clock.nanoTime();
         if (leases == null) {
             leases = LeaseExpiryQueue.forNewLeader(
                     member.state().leases().all(),
+                    this::remainingMillis,
                     nowMillis(),
                     settings.electionTimeoutMillis(),
                     settings.checkpointMillis());
+            leases.scheduleFirstCheckpoints(nowMillis(), leaseClock.previousTermMillis(), term);
         }
         return true;
     }
@@ -121,8 +149,8 @@ final class LessorLeadership {
      * elected a new leader while this process was paused (spec L-13, track record L1).
      */
     void detectStall() {
-        long now = nowMillis();
-        if (confirmed && now - lastActiveMillis > settings.stallMillis()) confirm();
-        lastActiveMillis = now;
+        long now = clock.nanoTime();
+        if (confirmed && now - lastActiveNanos > settings.stallMillis() * 1_000_000) confirm();
+        lastActiveNanos = now;
     }
 }

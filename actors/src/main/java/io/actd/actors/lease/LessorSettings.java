@@ -18,7 +18,7 @@ public record LessorSettings(
     /**
      * Derives the settings from the member's timeouts.
      *
-     * @param checkpoints how often the remaining TTL of long leases is checkpointed; zero disables it
+     * @param checkpoints how often the remaining TTL of long leases is checkpointed; zero disables all checkpoints
      */
     public static LessorSettings of(Duration electionTimeout, Duration checkpoints, Duration requestTimeout) {
         long election = electionTimeout.toMillis();

@@ -9,7 +9,7 @@ import io.actd.protocol.api.LeaseKeepAliveResponse;
  * A keep-alive in progress.
  *
  * @param headerRevision store revision before the renewal was attempted (spec H-2)
- * @param confirmed whether a linearizable read has confirmed leadership for this request (spec L-13)
+ * @param confirmed whether a linearizable read or a commit has confirmed leadership for this request (spec L-13)
  */
 record PendingKeepAlive(Lessor.KeepAlive request, long headerRevision, boolean confirmed) {
     long leaseId() {

@@ -13,6 +13,8 @@ final class TrackedLease {
     int clientHash;
     /** The lease is not revoked before this time (spec L-2). */
     long expiresAt;
+    /** The end of the TTL, which is {@link #expiresAt} without what a promotion has added. */
+    long ttlEndsAt;
     /** The part of {@link #expiresAt} that only spreads out the expiries after a promotion. */
     long spreadMillis;
     /**
@@ -25,8 +27,6 @@ final class TrackedLease {
     long checkpointSeconds;
     /** Time of the next checkpoint; valid while one is scheduled. */
     long checkpointAt;
-    /** Number of proposals in flight that clear the checkpoint. */
-    int clearsInFlight;
     /** Keep-alives that wait for the revocation (spec L-12). */
     final List<PendingKeepAlive> waiters = new ArrayList<>(0);
 

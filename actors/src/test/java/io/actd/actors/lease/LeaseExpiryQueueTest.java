@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.statemachine.lease.LeaseTable.LeaseInfo;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -69,7 +70,7 @@ class LeaseExpiryQueueTest {
         var infos = LongStream.range(0, 999)
                 .mapToObj(id -> new LeaseInfo(id, 10, 0, 0))
                 .toList();
-        var queue = LeaseExpiryQueue.forNewLeader(infos, 0, 1000, CHECKPOINT_MILLIS);
+        var queue = LeaseExpiryQueue.forNewLeader(infos, info -> 10_000, 0, 1000, CHECKPOINT_MILLIS);
         assertEquals(999, queue.pollExpired(11_001, 10_000).size());
     }
 
@@ -79,7 +80,7 @@ class LeaseExpiryQueueTest {
         var infos = LongStream.range(0, count)
                 .mapToObj(id -> new LeaseInfo(id, 10, 0, 0))
                 .toList();
-        var queue = LeaseExpiryQueue.forNewLeader(infos, 0, 1000, CHECKPOINT_MILLIS);
+        var queue = LeaseExpiryQueue.forNewLeader(infos, info -> 10_000, 0, 1000, CHECKPOINT_MILLIS);
         assertEquals(0, queue.pollExpired(11_000, count).size());
         long now = 11_000;
         for (int expired = 0; expired < count; ) {
@@ -105,30 +106,30 @@ class LeaseExpiryQueueTest {
     }
 
     @Test
-    void frequentLeaderChanges_doNotExtendTtl() { // spec L-6, L-7
-        long now = 0;
-        long recorded = 0;
-        for (int term = 0; term < 10; term++) {
-            var queue = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 3, recorded, 0)), now, 1000, 500);
-            assertEquals(List.of(), queue.pollExpired(now + 3000, 10));
-            assertEquals(1, queue.pollExpired(now + 4001, 10).size());
-            var again = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 3, recorded, 0)), now, 1000, 500);
-            recorded = again.pollCheckpoints(now + 500, 10).getFirst().checkpointSeconds;
-            now += 600;
+    void termsTooShortToCheckpointAllLeases_eachLeaseGetsItsTurn() {
+        var infos = LongStream.range(0, 5000)
+                .mapToObj(id -> new LeaseInfo(id, 10, 0, 0))
+                .toList();
+        var checkpointed = new HashSet<Long>();
+        for (int term = 1; term <= 20; term++) {
+            var queue = LeaseExpiryQueue.forNewLeader(infos, info -> 10_000, 0, 1000, CHECKPOINT_MILLIS);
+            queue.scheduleFirstCheckpoints(0, 1000, term);
+            queue.pollCheckpoints(500, 500).forEach(lease -> checkpointed.add(lease.id));
         }
+        assertEquals(infos.size(), checkpointed.size());
     }
 
     @Test
     void checkpointAfterPromotion_excludesTheExtension() { // spec L-6, L-7, track record L2
-        var queue = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 60, 10, 0)), 0, 1000, 500);
+        var queue = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 60, 10, 0)), info -> 10_000, 0, 1000, 500);
         assertEquals(10, queue.pollCheckpoints(500, 10).getFirst().checkpointSeconds);
-        assertEquals(10, queue.pollCheckpoints(1001, 10).getFirst().checkpointSeconds);
-        assertEquals(9, queue.pollCheckpoints(2001, 10).getFirst().checkpointSeconds);
+        assertEquals(9, queue.pollCheckpoints(1001, 10).getFirst().checkpointSeconds);
+        assertEquals(8, queue.pollCheckpoints(2001, 10).getFirst().checkpointSeconds);
     }
 
     @Test
     void checkpointAfterRenewal_isTheFullTtl() { // spec L-7
-        var queue = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 60, 10, 0)), 0, 1000, 500);
+        var queue = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 60, 10, 0)), info -> 10_000, 0, 1000, 500);
         var lease = queue.find(1);
         assertNotNull(lease);
         queue.renew(lease, 100);
@@ -152,7 +153,7 @@ class LeaseExpiryQueueTest {
         var infos = LongStream.rangeClosed(1, 10_000)
                 .mapToObj(id -> new LeaseInfo(id, 10, 0, 0))
                 .toList();
-        var queue = LeaseExpiryQueue.forNewLeader(infos, 0, 1000, CHECKPOINT_MILLIS);
+        var queue = LeaseExpiryQueue.forNewLeader(infos, info -> 10_000, 0, 1000, CHECKPOINT_MILLIS);
         var last = Objects.requireNonNull(queue.find(10_000));
         queue.renew(last, 3000);
         assertFalse(queue.pollExpired(13_000, 10_000).contains(last));

@@ -13,6 +13,7 @@ import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.statemachine.operation.Command;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -37,18 +38,31 @@ class LessorExpiryTest {
     @Test
     void timerFires_expiresLease() {
         fixture.grant(1, 2);
-        fixture.letTimerRun(Duration.ofSeconds(1));
-        fixture.letTimerRun(Duration.ofSeconds(1));
+        for (int i = 0; i < 4; i++) fixture.letTimerRun(LessorFixture.SETTINGS.tick());
         assertTrue(fixture.exists(1));
-        fixture.letTimerRun(Duration.ofSeconds(1));
+        fixture.letTimerRun(LessorFixture.SETTINGS.tick());
         assertFalse(fixture.exists(1));
     }
 
     @Test
-    void leaseExpiresDuringStall_isRevokedAfterConfirmation() { // spec L-5, L-13
+    void processIsPaused_pauseDoesNotCountAgainstLeases() {
         fixture.grant(1, 5);
-        fixture.stall(Duration.ofSeconds(6));
+        fixture.grant(2, 5);
+        fixture.advance(Duration.ofMillis(4900));
+        fixture.stall(Duration.ofSeconds(60));
         fixture.advance(LessorFixture.SETTINGS.tick());
+        assertEquals(5, fixture.keepAlive(1).getTTL());
+        fixture.advance(LessorFixture.SETTINGS.tick());
+        assertEquals(List.of(1L), fixture.leases());
+    }
+
+    @Test
+    void everyTickIsLate_leaseStillExpires() { // spec L-5, L-13
+        fixture.grant(1, 5);
+        for (int i = 0; i < 12; i++) {
+            fixture.stall(Duration.ofSeconds(1));
+            fixture.advance(LessorFixture.SETTINGS.tick());
+        }
         assertFalse(fixture.exists(1));
     }
 

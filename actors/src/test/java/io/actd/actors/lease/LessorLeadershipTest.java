@@ -9,7 +9,9 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseCheckpoint;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
+import io.actd.statemachine.lease.LeaseChange;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -121,6 +123,7 @@ class LessorLeadershipTest {
         fixture.grant(2, 60);
         fixture.member.holdReads();
         fixture.member.takeProposed();
+        fixture.advanceSeconds(4);
         fixture.stall(Duration.ofSeconds(20));
         var keepAlive = fixture.keepAliveLater(2);
         fixture.advanceSeconds(2);
@@ -198,8 +201,8 @@ class LessorLeadershipTest {
         fixture.advanceSeconds(100);
         fixture.demote(3);
         fixture.promote(4);
-        // At most the time that was left at the checkpoint, plus an election timeout.
-        assertEquals(702, fixture.timeToLive(1).getTTL());
+        // The checkpointed TTL, less the time since then, plus an election timeout.
+        assertEquals(601, fixture.timeToLive(1).getTTL());
     }
 
     @Test
@@ -327,5 +330,76 @@ class LessorLeadershipTest {
         fixture.member.releaseProposals();
         assertEquals(
                 0, LessorFixture.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
+    }
+
+    @Test
+    void newLeader_checkpointsOnlyLeasesWithoutRenewalForHalfTheirTtl() {
+        fixture.grant(1, 10);
+        fixture.grant(2, 10);
+        fixture.promote(2);
+        fixture.advanceSeconds(4);
+        fixture.keepAlive(1);
+        fixture.advanceSeconds(6);
+        assertEquals(
+                List.of(2L), checkpoints().stream().map(LeaseCheckpoint::getID).toList());
+    }
+
+    @Test
+    void noLeader_timeDoesNotCountAgainstCheckpointedLease() { // spec L-5
+        checkpointAfterPromotion();
+        fixture.demote(0);
+        fixture.advanceSeconds(60);
+        fixture.promote(4);
+        assertEquals(7, fixture.timeToLive(1).getTTL());
+    }
+
+    @Test
+    void keepAliveOfCheckpointedLease_needsNoReadBesidesItsCommit() {
+        fixture.member.addVoters();
+        checkpointAfterPromotion();
+        fixture.member.holdReads();
+        assertEquals(10, fixture.keepAlive(1).getTTL());
+    }
+
+    @Test
+    void logRejectsTheClear_leaseDoesNotExpireMeanwhile() {
+        checkpointAfterPromotion();
+        fixture.member.rejectProposals(EtcdError.TOO_MANY_REQUESTS);
+        LessorFixture.assertRejected(EtcdError.TOO_MANY_REQUESTS, fixture.keepAliveLater(1));
+        fixture.member.rejectProposals(null);
+        fixture.advanceSeconds(9);
+        assertEquals(10, fixture.keepAlive(1).getTTL());
+    }
+
+    @Test
+    void laterCheckpointIsAppliedUnnoticed_deadlineOfTheClearedOneIsVoid() { // spec L-2
+        checkpointAfterPromotion();
+        fixture.member.onChanges(changes -> {}); // as if they were in a snapshot
+        fixture.keepAlive(1);
+        fixture.promote(3);
+        fixture.advanceSeconds(5);
+        fixture.promote(4);
+        assertEquals(9, fixture.timeToLive(1).getTTL());
+    }
+
+    @Test
+    void changesArriveAfterTheCheckpoint_renewalStillClearsIt() { // spec L-2
+        fixture.member.enableAllFeatures();
+        var late = new ArrayList<LeaseChange>();
+        fixture.member.onChanges(late::addAll);
+        fixture.grant(1, 10);
+        fixture.revoke(1);
+        checkpointAfterPromotion();
+        fixture.lessor.tell(new Lessor.Changed(List.copyOf(late)));
+        fixture.keepAlive(1);
+        fixture.promote(3);
+        assertEquals(11, fixture.timeToLive(1).getTTL());
+    }
+
+    /** Leaves lease 1 with a TTL of 10 s, and a checkpoint of 6 s. */
+    private void checkpointAfterPromotion() {
+        fixture.grant(1, 10);
+        fixture.promote(2);
+        fixture.advanceSeconds(5);
     }
 }

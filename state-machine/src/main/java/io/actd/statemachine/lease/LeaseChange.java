@@ -11,5 +11,8 @@ public sealed interface LeaseChange {
         }
     }
 
+    /** A remaining TTL was recorded. Both values are the instances that the table has held. */
+    record Checkpointed(LeaseTable.LeaseInfo before, LeaseTable.LeaseInfo after) implements LeaseChange {}
+
     record Revoked(long leaseId) implements LeaseChange {}
 }

@@ -198,7 +198,9 @@ public final class LeaseTable {
     /** Records the remaining TTL of an existing lease, or clears it if it is 0 (spec L-7). */
     void checkpoint(long leaseId, long remainingSeconds) {
         var lease = Objects.requireNonNull(leases.get(leaseId));
-        store(new LeaseInfo(leaseId, lease.ttlSeconds(), remainingSeconds, lease.grantId(), lease.ownerId()));
+        var updated = new LeaseInfo(leaseId, lease.ttlSeconds(), remainingSeconds, lease.grantId(), lease.ownerId());
+        store(updated);
+        if (remainingSeconds > 0) changes.add(new LeaseChange.Checkpointed(lease, updated));
     }
 
     /** Removes a lease whose keys are already deleted. */

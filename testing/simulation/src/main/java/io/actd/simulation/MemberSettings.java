@@ -11,7 +11,6 @@ import java.util.List;
 /** The configuration of simulated members: mostly the defaults, but with values that make rare events frequent. */
 public final class MemberSettings {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration LEASE_CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
 
     private static final CorruptionCheckSettings FREQUENT_CHECKS =
             new CorruptionCheckSettings(false, Duration.ofSeconds(5), Duration.ofSeconds(3));
@@ -49,7 +48,7 @@ public final class MemberSettings {
                 /* diskReserveBytes= */ 0,
                 /* maxRequestBytes= */ 1536 << 10,
                 /* watchProgressInterval= */ Duration.ofSeconds(2),
-                /* leaseCheckpointInterval= */ LEASE_CHECKPOINT_INTERVAL,
+                /* leaseCheckpointInterval= */ Duration.ofSeconds(plan.seed() % 2 == 0 ? 300 : 1),
                 /* flushInterval= */ Duration.ofMillis(100),
                 /* compactionBatchLimit= */ 10,
                 /* compactionPause= */ Duration.ofMillis(10),

@@ -8,7 +8,8 @@ import java.time.Duration;
  *
  * <p>The verdict does not depend on the speed of the machine. Each leader sets its own deadline with the TTL that it reports, so elections
  * and restarts need no allowance. After the deadline, the checker counts <i>rounds</i> instead of time. A round is a pause, an acknowledged
- * write and another response. A cluster that is stalled completes no round.
+ * write and another response. A cluster that is stalled completes no round,
+ * and a long wait for a response moves the deadline, because a pause of the leader does not count against a lease.
  */
 public final class LeaseExpiryChecker {
     /** The minimum time between a response and the next request. */
@@ -17,11 +18,15 @@ public final class LeaseExpiryChecker {
     /** These take at least a second. The leader looks for expired leases twice in that time. */
     static final int MAX_ROUNDS = 10;
 
+    /** The leader can take a longer time between two responses for a pause of its process. */
+    private static final Duration MAX_GAP = Duration.ofMillis(500);
+
     private final Duration maxTtl;
     private final Duration unknownRenewals;
 
     private long term;
     private long deadlineNanos = LeaseHistory.NEVER;
+    private long lastReturnNanos;
     private int rounds;
 
     /**
@@ -60,6 +65,9 @@ public final class LeaseExpiryChecker {
             rounds = 0;
             return "";
         }
+        long gapNanos = returnNanos - lastReturnNanos;
+        if (deadlineNanos != LeaseHistory.NEVER && gapNanos > MAX_GAP.toNanos()) deadlineNanos += gapNanos;
+        lastReturnNanos = returnNanos;
         long maxRemainingNanos =
                 unknownRenewals.plusSeconds(remainingSeconds + 1).toNanos();
         deadlineNanos = Math.min(deadlineNanos, returnNanos + maxRemainingNanos);

@@ -58,4 +58,11 @@ class LeaseExpiryCheckerTest {
         assertEquals("", poll(42, 1, 0));
         assertTrue(poll(1, 1, 0).startsWith("LEASE_NOT_LATE"));
     }
+
+    @Test
+    void leaderIsPaused_leaseKeepsItsRemainingTtl() {
+        poll(3, 1, 1, Duration.ofMinutes(1));
+        assertEquals("", poll(20, 1, 1));
+        assertTrue(poll(11, 1, 0).startsWith("LEASE_NOT_LATE"));
+    }
 }

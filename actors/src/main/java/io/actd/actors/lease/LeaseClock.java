@@ -1,0 +1,66 @@
+package io.actd.actors.lease;
+
+import io.actd.actors.api.ReadApi;
+import io.actd.persistence.environment.Clock;
+import java.time.Duration;
+
+/**
+ * Measures the time that counts against leases. It stands still while this member has no leader or its process is
+ * paused, because no lease can be renewed then. Between any two readings it advances by at most the real time, so it
+ * never makes a lease expire early. Confined to the {@link Lessor}, which reads it at every tick.
+ */
+final class LeaseClock {
+    private final ReadApi member;
+    private final Clock clock;
+    private final long tickNanos;
+
+    private long lastReadNanos;
+    private boolean hadLeader;
+    private long elapsedNanos;
+
+    /** Until {@link #elapsedNanos} exceeds this, another pause means that the process is slow all the time. */
+    private long slowUntilNanos = -1;
+
+    /** The last term in which this member knew a leader; 0 if there is none. */
+    private long term;
+
+    private long termStartMillis;
+    private long previousTermMillis = Long.MAX_VALUE;
+
+    LeaseClock(ReadApi member, Clock clock, Duration tick) {
+        this.member = member;
+        this.clock = clock;
+        this.tickNanos = tick.toNanos();
+    }
+
+    /** Returns the milliseconds that have counted since this clock was created. */
+    long nowMillis() {
+        var status = member.status();
+        long nanos = clock.nanoTime();
+        if (hadLeader && status.hasLeader()) advance(nanos - lastReadNanos);
+        lastReadNanos = nanos;
+        hadLeader = status.hasLeader();
+        long now = elapsedNanos / 1_000_000;
+        if (hadLeader && status.term() != term) {
+            if (term != 0) previousTermMillis = now - termStartMillis;
+            term = status.term();
+            termStartMillis = now;
+        }
+        return now;
+    }
+
+    /** A tick that is late by more than half reveals a pause. Repeated ones count as a tick, so that leases expire. */
+    private void advance(long nanos) {
+        if (nanos <= tickNanos + tickNanos / 2) {
+            elapsedNanos += nanos;
+            return;
+        }
+        if (elapsedNanos <= slowUntilNanos) elapsedNanos += tickNanos;
+        slowUntilNanos = elapsedNanos + tickNanos;
+    }
+
+    /** Returns for how long this member knew the previous leader; {@link Long#MAX_VALUE} if it knew none. */
+    long previousTermMillis() {
+        return previousTermMillis;
+    }
+}
