@@ -188,6 +188,11 @@ public final class LevelDbBackend implements Backend {
         }
     }
 
+    /** Returns the free space that a database of this size needs for a small write, and for a compaction after it. */
+    public static long spaceToWriteBytes(long sizeBytes) {
+        return Math.min(SPACE_FOR_COMPACTION_BYTES, WRITE_BUFFER_BYTES + 2 * sizeBytes);
+    }
+
     /** Fails with the operating system's "No space left" message before LevelDB can run out of space. */
     private static void requireSpace(Disk disk, Path directory, long bytes) throws IOException {
         long usable = disk.usableBytes(directory.resolveSibling("."));
@@ -286,7 +291,8 @@ public final class LevelDbBackend implements Backend {
                     }
                 }
                 // The bytes are written twice: to the log and to a table.
-                requireSpace(disk, directory.toPath(), SPACE_FOR_COMPACTION_BYTES + 2 * bytes);
+                if (disk.usableBytes(directory.toPath()) < SPACE_FOR_COMPACTION_BYTES + 2 * bytes)
+                    requireSpace(disk, directory.toPath(), spaceToWriteBytes(sizeBytes()) + 2 * bytes);
                 if (sync && unsyncedBytes > 0) flushMemtable();
                 if (sync && bytes >= WRITE_BUFFER_BYTES && engine == StorageEngine.LEVELDB) writeAsTable(nativeBatch);
                 else db.write(nativeBatch, new WriteOptions().sync(sync));

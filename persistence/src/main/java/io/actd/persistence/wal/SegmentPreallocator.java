@@ -137,7 +137,9 @@ final class SegmentPreallocator implements Closeable {
 
     private Spare allocate(Path path, boolean withoutZeros) {
         try {
-            boolean sparse = withoutZeros && disk.usableBytes(directory) >= MIN_FREE_BYTES_FOR_SPARSE;
+            long freeBytes = disk.usableBytes(directory);
+            // On a disk that is nearly full, the zeros would take the space that the store needs now.
+            boolean sparse = freeBytes < 2 * segmentBytes || (withoutZeros && freeBytes >= MIN_FREE_BYTES_FOR_SPARSE);
             var file = disk.open(path);
             lastFile = file;
             try {

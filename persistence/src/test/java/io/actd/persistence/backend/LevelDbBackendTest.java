@@ -421,6 +421,7 @@ final class LevelDbBackendTest {
         disk.createDirectories(db);
         disk.limitTo(LevelDbBackend.SPACE_FOR_COMPACTION_BYTES + 1000);
         var backend = open(db, disk, Duration.ofSeconds(30));
+        disk.limitTo(LevelDbBackend.spaceToWriteBytes(backend.sizeBytes()) + 1000);
         put(backend, Bucket.KEY, "a", "1".repeat(400));
 
         var noSpace = assertThrows(UncheckedIOException.class, () -> put(backend, Bucket.KEY, "b", "2".repeat(600)));
