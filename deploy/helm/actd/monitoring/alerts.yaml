@@ -57,7 +57,7 @@ groups:
         for: 3m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} rejects clients: it is corrupt, degraded, or out of space"
+          summary: "{{ $labels.instance }} is not ready: it is corrupt, degraded, or out of space"
           runbook_url: "docs/operations/alerts.md#actdoutofservice"
       - alert: ActdTooFewVoters
         expr: >-

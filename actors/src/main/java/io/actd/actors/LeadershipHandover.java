@@ -1,8 +1,9 @@
 package io.actd.actors;
 
 import io.actd.actors.api.TransferReason;
-import io.actd.actors.member.LeaderPolicy;
+import io.actd.actors.health.Verdict.Handover;
 import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.Voters;
 import io.actd.protocol.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership away from a member that is about to stop (spec OP-62), and then stops itself.
+ * Transfers the leadership away from a member that is unfit or about to stop (spec OP-62), and then stops itself.
  *
- * <p>It prefers the best successor of the {@link LeaderPolicy}. Writes wait
+ * <p>It prefers the best successor of the {@link Voters}. Writes wait
  * during a transfer, so it begins only once that voter has the entries that were committed at the start. After half an
  * election timeout, any voter that has them will do. If a transfer fails, the next voter is tried.
  *
@@ -44,30 +45,32 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
 
     private final TimerScheduler<Command> timers;
     private final MemberFacade member;
+    private final TransferReason reason;
     private final long commitIndex;
 
-    /** The other voters, except those to which a transfer has failed. */
+    /** The voters that may take over, except those to which a transfer has failed. */
     private final Set<Long> candidates;
 
     private boolean preferBest = true;
 
-    private LeadershipHandover(ActorContext<Command> context, TimerScheduler<Command> timers, MemberFacade member) {
+    private LeadershipHandover(
+            ActorContext<Command> context, TimerScheduler<Command> timers, MemberFacade member, Handover handover) {
         super(context);
+        this.reason = handover.reason();
         this.timers = timers;
         this.member = member;
 
         this.commitIndex = member.status().commitIndex();
-        this.candidates = new TreeSet<>(member.state().membership().voters());
-        candidates.remove(member.memberId());
+        this.candidates = new TreeSet<>(handover.candidates());
     }
 
-    static Behavior<Command> create(MemberFacade member, MemberConfig config) {
+    static Behavior<Command> create(MemberFacade member, MemberConfig config, Handover handover) {
         var electionTimeout = config.electionTimeout();
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startSingleTimer(Timer.STOP_PREFERRING, electionTimeout.dividedBy(2));
             timers.startSingleTimer(Timer.GIVE_UP, electionTimeout.multipliedBy(2));
             context.getSelf().tell(Timer.POLL);
-            return new LeadershipHandover(context, timers, member);
+            return new LeadershipHandover(context, timers, member, handover);
         }));
     }
 
@@ -94,21 +97,20 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
         return this;
     }
 
-    private Behavior<Command> giveUp(String reason) {
-        log.warn("leadership transfer failed: {}", reason);
+    private Behavior<Command> giveUp(String cause) {
+        log.warn("leadership transfer failed: {}", cause);
         return Behaviors.stopped();
     }
 
     private Behavior<Command> onProgress(Set<Long> caughtUp) {
-        var eligible = new ArrayList<>(member.leaderPolicy().successors());
+        var eligible = new ArrayList<>(member.voters().successors());
         eligible.retainAll(candidates);
         if (eligible.isEmpty()) return giveUp("no other voter is connected");
         if (!preferBest) eligible.retainAll(caughtUp);
         long transferee = eligible.isEmpty() ? 0 : eligible.getFirst();
         var self = getContext().getSelf();
         if (caughtUp.contains(transferee))
-            member.transferLeadership(
-                    transferee, TransferReason.SHUTDOWN, outcome -> self.tell(new TransferEnded(transferee, outcome)));
+            member.transferLeadership(transferee, reason, outcome -> self.tell(new TransferEnded(transferee, outcome)));
         else timers.startSingleTimer(Timer.POLL, POLL_INTERVAL);
         return this;
     }

@@ -1,16 +1,15 @@
 package io.actd.actors;
 
-import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ServiceStatus;
 import io.actd.actors.api.ServiceStatus.Phase;
-import io.actd.actors.api.SpaceShortage;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.bootstrap.StartDriver;
 import io.actd.actors.bootstrap.StartMode;
 import io.actd.actors.bootstrap.StartProtocol;
 import io.actd.actors.bootstrap.StartProtocol.Stop.Cause;
 import io.actd.actors.bootstrap.StartRejectedException;
+import io.actd.actors.health.Measurement;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
@@ -35,13 +34,14 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The root of a member's actors, and the owner of its life cycle. It has one behavior for each {@link Phase}, and publishes the
- * {@link ServiceStatus}.
+ * {@link ServiceStatus}. Its monitors only measure, and it alone reacts to what they find; see {@link MemberFitness}.
  *
  * <pre>
  *   joining → opening → catching up → serving ⇄ awaiting store
@@ -88,11 +88,12 @@ public final class Member {
     /** The applier has changed the {@link ServiceStatus#storeFault}. */
     record StoreChanged() implements Command {}
 
-    record SpaceChecked(@Nullable SpaceShortage shortage) implements Command {}
+    record Measured(Measurement measurement) implements Command {}
+
+    /** The verdict on this member's fitness may have changed with time. */
+    private record Tick() implements Command {}
 
     record AwaitsHandover(boolean waits) implements Command {}
-
-    record Degraded(ServiceStatus.@Nullable Degradation degradation, boolean hung) implements Command {}
 
     record Watch(ActorRef<?> actor) implements Command {}
 
@@ -127,6 +128,7 @@ public final class Member {
     private static final Logger log = LoggerFactory.getLogger(Member.class);
 
     private final ActorContext<Command> context;
+    private final TimerScheduler<Command> timers;
     private final MemberDependencies dependencies;
     private final Consumer<Report> owner;
     private final AtomicReference<ServiceStatus> status = new AtomicReference<>(ServiceStatus.INITIAL);
@@ -134,6 +136,7 @@ public final class Member {
     private @Nullable ActorRef<StartDriver.Command> startDriver;
     private @Nullable CompletableFuture<MemberFiles> files;
     private @Nullable MemberActors running;
+    private @Nullable MemberFitness fitness;
     private @Nullable Throwable exitCause;
     private boolean exitsWhenOpened;
 
@@ -149,19 +152,21 @@ public final class Member {
             MemberDependencies dependencies,
             StartDriver.@Nullable Settings start,
             Consumer<Report> owner) {
-        return Behaviors.setup(context -> {
-            var member = new Member(context, config, dependencies, owner);
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            var member = new Member(context, timers, config, dependencies, owner);
             if (start != null) member.spawnStartDriver(start);
             return start == null || start.mode() instanceof StartMode.Restart ? member.opening() : member.joining();
-        });
+        }));
     }
 
     private Member(
             ActorContext<Command> context,
+            TimerScheduler<Command> timers,
             MemberConfig config,
             MemberDependencies dependencies,
             Consumer<Report> owner) {
         this.context = context;
+        this.timers = timers;
         this.config = config;
         this.dependencies = dependencies;
         this.owner = owner;
@@ -235,8 +240,9 @@ public final class Member {
             case FromStartDriver(StartDriver.Rejected(var stop))
             when stop.cause() == Cause.REMOVED -> exit(exitCause == null ? removal() : exitCause);
             case RoleChanged(var raft) -> onRoleChanged(actors, raft);
-            case SpaceChecked(var shortage) -> onSpaceChecked(actors, shortage);
-            case Degraded degraded -> onDegraded(actors, degraded);
+            case Measured(var measurement) -> judge(measurement);
+            case StoreChanged() -> judge(null);
+            case Tick() -> judge(null);
             default -> inAnyPhase(command);
         };
     }
@@ -265,6 +271,7 @@ public final class Member {
 
     private Behavior<Command> enter(Phase phase, Function<Command, Behavior<Command>> handler) {
         publish(now -> now.withPhase(phase));
+        judge(null);
         return Behaviors.receive(Command.class)
                 .onAnyMessage(handler::apply)
                 .onSignal(Terminated.class, signal -> exit(logFatal(new ActorFailedException(signal))))
@@ -273,11 +280,12 @@ public final class Member {
     }
 
     private ServiceStatus status() {
-        return Objects.requireNonNull(status.get());
+        return running == null ? Objects.requireNonNull(status.get()) : running.facade.serviceStatus();
     }
 
     private void publish(UnaryOperator<ServiceStatus> change) {
-        owner.accept(new StatusChanged(status.updateAndGet(change)));
+        status.set(change.apply(status()));
+        owner.accept(new StatusChanged(status()));
     }
 
     private void spawnStartDriver(StartDriver.Settings settings) {
@@ -307,6 +315,8 @@ public final class Member {
         facade.open(opened);
         var actors = new MemberActors(context, config, dependencies, opened, facade);
         running = actors;
+        var clock = dependencies.environment().clock();
+        fitness = new MemberFitness(context, config, actors, clock, found -> publish(now -> now.withFitness(found)));
         owner.accept(new Opened(config, facade));
         if (startDriver != null) startDriver.tell(new StartDriver.Opened(facade));
         return actors;
@@ -333,20 +343,11 @@ public final class Member {
                     .log("elected leader {} at term {}", Long.toHexString(raft.leader()), raft.term());
         }
         actors.onLeaderChanged();
-        return Behaviors.same();
+        return judge(null);
     }
 
-    private Behavior<Command> onSpaceChecked(MemberActors actors, @Nullable SpaceShortage shortage) {
-        if (!Objects.equals(shortage, status().shortage())) publish(now -> now.withShortage(shortage));
-        actors.facade.notifyIfOutOfService();
-        return Behaviors.same();
-    }
-
-    private Behavior<Command> onDegraded(MemberActors actors, Degraded degraded) {
-        var degradation = degraded.degradation();
-        if (!Objects.equals(degradation, status().degradation()))
-            actors.facade.listener().onEvent(new MemberEvent.DegradationChanged(degradation));
-        publish(now -> now.withDegradation(degradation, degraded.hung()));
+    private Behavior<Command> judge(@Nullable Measurement measurement) {
+        if (fitness != null && fitness.update(measurement)) timers.startSingleTimer(new Tick(), config.heartbeat());
         return Behaviors.same();
     }
 

@@ -3,8 +3,8 @@ package io.actd.actors;
 import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.OperationTimer;
+import io.actd.actors.api.Problem;
 import io.actd.actors.api.RaftStatus;
-import io.actd.actors.api.ServiceStatus.StoreFault;
 import io.actd.actors.applier.Applier;
 import io.actd.actors.applier.ApplierDependencies;
 import io.actd.actors.applier.ReadExecutor;
@@ -16,6 +16,7 @@ import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.corruption.StoreRepairer;
 import io.actd.actors.forwarding.LeaderForwarder;
 import io.actd.actors.health.HealthMonitor;
+import io.actd.actors.health.Measurement;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.lease.LessorSettings;
 import io.actd.actors.maintenance.AutoCompactor;
@@ -82,6 +83,8 @@ final class MemberActors {
     private final OperationTimer flushTimer;
     private final PeerTransport peers;
     private final PeerListUpdater peerList;
+    private final ActorRef<RaftNode.Command> raftNode;
+    private final ActorRef<HealthMonitor.Command> healthMonitor;
     private final ActorRef<WatchHub.Command> watchHub;
     private final ActorRef<LeaderForwarder.Command> forwarder;
     private final ActorRef<Lessor.Command> lessor;
@@ -147,7 +150,7 @@ final class MemberActors {
                 spawnCritical(SnapshotReceiver.create(snapshots), "snapshot-receiver", StoreFlusher.dispatcher());
         files.wal().setSnapshotSize(() -> files.state().store().space().sizeInUseBytes());
         var walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", StoreFlusher.dispatcher());
-        var raftNode = spawnCritical(
+        this.raftNode = spawnCritical(
                 RaftNode.create(raftNodeDependencies(snapshots, walReader)),
                 "raft-node",
                 DispatcherSelector.fromConfig("actd.raft-dispatcher"));
@@ -162,20 +165,21 @@ final class MemberActors {
         this.corruptionChecker =
                 spawnRestarting(corruptionChecker(), "corruption-checker", CorruptionChecker.dispatcher());
         Runnable checkStore = () -> raftNode.tell(new RaftNode.ToApplier(Applier.CheckStore.INSTANCE));
-        var repairs = new StoreRepairer.Dependencies(facade, peers, environment, config.electionTimeout(), checkStore);
+        var repairs = new StoreRepairer.Dependencies(
+                facade, peers, environment, config.electionTimeout(), checkStore, this::onMeasured);
         this.repairer = spawnRestarting(StoreRepairer.create(repairs), "store-repairer", StoreRepairer.dispatcher());
+        this.healthMonitor = spawnHealthMonitor();
         routes.attach(new PeerMessageRouter.ActorRefs(
                 raftNode,
                 forwarder,
                 receiver,
                 corruptionChecker,
                 repairer,
-                spawnHealthMonitor(raftNode),
+                healthMonitor,
                 peerList::introduce,
                 startMembershipController()));
         var storage = new SpaceMonitor.Storage(environment.disk(), files.wal(), flusher, snapshots.room());
-        var spaceMonitor =
-                SpaceMonitor.create(facade, config, storage, found -> guardian.tell(new Member.SpaceChecked(found)));
+        var spaceMonitor = SpaceMonitor.create(facade, config, storage, this::onMeasured);
         context.spawn(
                 Supervision.restartSlowly(spaceMonitor, environment.failpoints()),
                 "space-monitor",
@@ -184,17 +188,24 @@ final class MemberActors {
         for (var child : context.getChildren()) context.watch(child); // the network's actors, too
     }
 
-    private ActorRef<HealthMonitor.Command> spawnHealthMonitor(ActorRef<RaftNode.Command> raftNode) {
+    private ActorRef<HealthMonitor.Command> spawnHealthMonitor() {
         var monitor = HealthMonitor.create(new HealthMonitor.Dependencies(
-                facade,
-                config,
-                peers,
-                environment,
-                walTimer,
-                flushTimer,
-                voters -> raftNode.tell(new RaftNode.SuccessorsRanked(voters)),
-                (degradation, hung) -> guardian.tell(new Member.Degraded(degradation, hung))));
+                facade, config, peers, environment.clock(), walTimer, flushTimer, this::onMeasured));
         return spawnRestarting(monitor, "health-monitor", DispatcherSelector.fromConfig("actd.health-dispatcher"));
+    }
+
+    private void onMeasured(Measurement measurement) {
+        guardian.tell(new Member.Measured(measurement));
+    }
+
+    /** Sends this member's report to its peers at once. */
+    void announce() {
+        healthMonitor.tell(new HealthMonitor.Announce());
+    }
+
+    /** Tells Raft whom to prefer when it hands over by itself. */
+    void rankSuccessors(List<Long> voters) {
+        raftNode.tell(new RaftNode.SuccessorsRanked(voters));
     }
 
     /** Returns the receiver of Pekko Cluster's view. */
@@ -212,7 +223,7 @@ final class MemberActors {
     }
 
     /** Called on the applier's thread. The calls that it completes next must already see the new status. */
-    private void onStoreChanged(@Nullable StoreFault fault) {
+    private void onStoreChanged(@Nullable Problem fault) {
         facade.publishStoreFault(fault);
         guardian.tell(new Member.StoreChanged());
         if (repairer != null) repairer.tell(StoreRepairer.Check.INSTANCE);

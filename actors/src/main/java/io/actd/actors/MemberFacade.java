@@ -8,11 +8,11 @@ import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.PeerConnections;
+import io.actd.actors.api.Problem;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.ServiceStatus;
-import io.actd.actors.api.ServiceStatus.StoreFault;
 import io.actd.actors.api.TransferReason;
 import io.actd.actors.applier.Applier;
 import io.actd.actors.applier.PendingResponses;
@@ -22,10 +22,10 @@ import io.actd.actors.cluster.ReconfigurationChecks;
 import io.actd.actors.cluster.StatusExchange;
 import io.actd.actors.forwarding.LeaderForwarder;
 import io.actd.actors.lease.Lessor;
-import io.actd.actors.member.LeaderPolicy;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
+import io.actd.actors.member.Voters;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.peer.Reachability;
@@ -113,7 +113,7 @@ final class MemberFacade implements MemberApi {
     private final Scheduler scheduler;
     private final AtomicReference<ServiceStatus> serviceStatus;
 
-    private final List<Runnable> outOfServiceListeners = new CopyOnWriteArrayList<>();
+    private final List<Runnable> fitnessListeners = new CopyOnWriteArrayList<>();
     private final AtomicInteger waitingReads = new AtomicInteger();
     private volatile RaftStatus status = RaftStatus.STARTING;
 
@@ -121,6 +121,7 @@ final class MemberFacade implements MemberApi {
     private volatile @Nullable ActorRefs actors;
     private volatile Reachability reachability = Reachability.NONE;
 
+    private volatile @Nullable Problem storeFault;
     private volatile boolean closed;
 
     MemberFacade(
@@ -171,21 +172,20 @@ final class MemberFacade implements MemberApi {
         return reachability;
     }
 
-    void publishStoreFault(@Nullable StoreFault fault) {
-        serviceStatus.updateAndGet(now -> now.withStoreFault(fault));
+    void publishStoreFault(@Nullable Problem fault) {
+        storeFault = fault;
     }
 
     /** Any thread may find the store corrupt, and nothing may be served from it while the applier has not heard of that. */
     @Override
     public ServiceStatus serviceStatus() {
         var published = Objects.requireNonNull(serviceStatus.get());
-        return state().isCorrupt() ? published.withStoreFault(StoreFault.CORRUPT) : published;
+        var fault = state().isCorrupt() ? Problem.CORRUPT : storeFault;
+        return fault == published.storeFault() ? published : published.withStoreFault(fault);
     }
 
-    void notifyIfOutOfService() {
-        var error = serviceError();
-        if (error != null && (error != EtcdError.INSTALLING_SNAPSHOT || isReplica()))
-            outOfServiceListeners.forEach(Runnable::run);
+    void notifyFitnessListeners() {
+        fitnessListeners.forEach(Runnable::run);
     }
 
     @Override
@@ -203,8 +203,8 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public void whileOutOfService(Runnable listener) {
-        outOfServiceListeners.add(listener);
+    public void onFitnessChanged(Runnable listener) {
+        fitnessListeners.add(listener);
     }
 
     /** Fails all pending and future requests. */
@@ -404,8 +404,8 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public LeaderPolicy leaderPolicy() {
-        return LeaderPolicy.of(this, config.avoidsSlowMembers() ? config.heartbeat() : LeaderPolicy.IGNORE_DELAYS);
+    public Voters voters() {
+        return Voters.of(this, config.avoidsSlowMembers() ? config.heartbeat() : Voters.IGNORE_DELAYS);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.actd.actors;
 
+import io.actd.actors.api.TransferReason;
+import io.actd.actors.health.Verdict.Handover;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MembershipController;
 import java.time.Duration;
@@ -52,7 +54,8 @@ record MemberShutdown(
 
     private Behavior<Done> handOver(Supplier<Behavior<Done>> next) {
         if (isAlone() || !member.status().isLeader()) return next.get();
-        return after(LeadershipHandover.create(member, config), next);
+        var handover = new Handover(member.state().membership().voters(), TransferReason.SHUTDOWN);
+        return after(LeadershipHandover.create(member, config, handover), next);
     }
 
     /** The member may have acknowledged writes that its WAL lacks (ADR 24), and its disk may be the only one that survives. */

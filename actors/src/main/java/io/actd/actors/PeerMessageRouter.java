@@ -1,7 +1,9 @@
 package io.actd.actors;
 
+import io.actd.actors.api.HealthReport;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.PeerConnections;
+import io.actd.actors.api.Problem;
 import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.corruption.StoreRepairer;
 import io.actd.actors.forwarding.LeaderForwarder;
@@ -64,7 +66,6 @@ final class PeerMessageRouter implements PeerListener {
         if (to == null) return;
         switch (message) {
             case PeerMessage.Raft raft -> {
-                connections.recordCommands(raft.message());
                 if (accepts(raft.message())) to.raftNode().tell(new RaftNode.Receive(raft.message()));
             }
             case PeerMessage.LeaderRequest request -> to.forwarder().tell(new LeaderForwarder.PeerRequest(request));
@@ -83,7 +84,7 @@ final class PeerMessageRouter implements PeerListener {
             case PeerMessage.RepeatedProposal repeated ->
                 to.raftNode().tell(new RaftNode.ProposalResent(repeated.proposal()));
             case PeerMessage.Alive alive -> onAlive(alive.from(), alive.body(), to);
-            case PeerMessage.Probe probe -> to.health().tell(new HealthMonitor.Probed(probe));
+
             case PeerMessage.Query query -> member.queries().onQuery(query);
             case PeerMessage.QueryResponse response -> member.queries().onResponse(response);
             case PeerMessage.CorruptionCheck check -> to.corruption().tell(new CorruptionChecker.FromPeer(check));
@@ -97,8 +98,8 @@ final class PeerMessageRouter implements PeerListener {
     private void onAlive(long peer, PeerProto.Alive alive, ActorRefs to) {
         if (!alive.getVersion().isEmpty()) connections.recordVersion(peer, ServerVersion.parse(alive.getVersion()));
         to.introductions().accept(new PeerAddress(peer, alive.getPeerUrlsList()));
-        connections.recordHealth(peer, alive.hasHealth() ? alive.getHealth() : null);
-        if (alive.hasHealth()) to.health().tell(new HealthMonitor.Reported(peer, alive.getHealth()));
+        connections.recordHealth(peer, HealthReport.decode(alive.getHealth()));
+        to.health().tell(new HealthMonitor.Reported(peer, alive.getHealth()));
         if (alive.getRevisionsCount() > 0)
             to.corruption().tell(new CorruptionChecker.Revisions(peer, alive.getRevisionsMap()));
     }
@@ -108,8 +109,9 @@ final class PeerMessageRouter implements PeerListener {
      * for it. It still votes, but cannot win an election.
      */
     private boolean accepts(Message message) {
-        var shortage = member.serviceStatus().shortage();
-        return shortage == null || !shortage.stopsReplication() || message instanceof Message.RequestVote;
+        var fitness = member.serviceStatus().fitness();
+        boolean full = fitness.has(Problem.FULL_DISK) || fitness.has(Problem.FULL_HEAP);
+        return !full || member.status().isLeader() || message instanceof Message.RequestVote;
     }
 
     @Override
@@ -125,7 +127,7 @@ final class PeerMessageRouter implements PeerListener {
         if (to == null) return;
         to.raftNode()
                 .tell(new RaftNode.PeerDown(
-                        new Event.PeerDown(peer, member.leaderPolicy().prefersAnotherLeader())));
+                        new Event.PeerDown(peer, member.voters().prefersAnotherLeader())));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.actd.grpc;
 
-import io.actd.actors.api.ServiceStatus.Degradation;
 import io.actd.actors.member.MemberApi;
 import io.actd.grpc.auth.PasswordHasher;
 import io.actd.grpc.config.ApiConfig;
@@ -13,7 +12,6 @@ import io.actd.grpc.transport.ClientPort;
 import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.grpc.transport.RequestClassifier;
 import io.actd.grpc.transport.StatusGate;
-import io.actd.requests.GrpcStatus;
 import io.actd.requests.RequestProcessor;
 import java.io.IOException;
 import java.util.List;
@@ -25,7 +23,6 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
-import org.jspecify.annotations.Nullable;
 
 /** The client API of a member: gRPC, the JSON gateway, metrics and health endpoints. Thread-safe. */
 public final class ApiServer {
@@ -101,17 +98,6 @@ public final class ApiServer {
     /** Lets the handlers of extensions log where they are served, once the ports with these URLs are open. */
     public void announce(List<String> httpUrls) {
         httpHandlers.forEach(handler -> handler.onListening(httpUrls));
-    }
-
-    /**
-     * Sends the clients of these ports to the other members, as at a shutdown, and keeps them away until it is called with null. The
-     * streams end last, so that their clients cannot resume them here.
-     */
-    public void setDegradation(@Nullable Degradation degradation, List<ClientPort> ports) {
-        var error = degradation == null ? null : new GrpcStatus(GrpcStatus.UNAVAILABLE, degradation.message());
-        statusGate.setDegraded(error);
-        if (error != null) ports.forEach(ClientPort::drainConnections);
-        processor.setDrainStatus(error);
     }
 
     /** Tells the clients that watch the gRPC health service that this member is about to stop. */

@@ -1,6 +1,5 @@
 package io.actd.grpc;
 
-import io.actd.grpc.gateway.JsonResponses;
 import io.actd.grpc.http.HttpEndpoints;
 import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.rpc.GrpcResponses;
@@ -42,13 +41,6 @@ record RequestRouter(
     }
 
     private CompletionStage<HttpResponse> route(HttpRequest request) {
-        // An HTTP/2 request was sent before the GOAWAY. It is served, because its client would not repeat a rejected
-        // write.
-        var rejection = isHttp2(request) ? null : gate.rejection(request);
-        if (rejection != null) {
-            request.discardEntityBytes(materializer);
-            return CompletableFuture.completedFuture(JsonResponses.failed(rejection, /* trailers= */ false));
-        }
         var scalaRequest = (org.apache.pekko.http.scaladsl.model.HttpRequest) request;
         if (traffic == TrafficType.HTTP)
             return httpEndpoints.handle(request).exceptionally(RequestRouter::internalServerError);

@@ -399,7 +399,7 @@ class BurstTest {
                 .forConnection()
                 .forClient(new Client(Client.Kind.CERTIFICATE, "proxy"), false);
         var open = new CompletableFuture<Done>();
-        var lifetime = new Caller.Lifetime(open, open, open);
+        var lifetime = new Caller.Lifetime(open, open, open, type -> {});
         var reservation = admitted.of(Budget.REQUESTS).reserve();
         reservation.resize(2000);
         lifetime.admitted().set(reservation);

@@ -1,14 +1,14 @@
 package io.actd.grpc;
 
+import io.actd.actors.api.Fitness;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.PeerConnections;
+import io.actd.actors.api.Problem;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.ServiceStatus;
-import io.actd.actors.api.ServiceStatus.StoreFault;
-import io.actd.actors.api.SpaceShortage;
 import io.actd.actors.api.TransferReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerQueries;
@@ -22,9 +22,9 @@ import io.actd.protocol.extension.MemberStatus;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
 import java.util.Collection;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Wraps a real member, so that a test can make it appear leaderless, lagging, or as another member of its cluster. */
 final class FaultInjectingMember implements MemberApi {
-    private volatile @Nullable SpaceShortage shortage;
-    private volatile Runnable outOfService = () -> {};
+    private volatile @Nullable Fitness fitness;
+    private volatile Runnable fitnessListener = () -> {};
     private final MemberApi member;
     private volatile boolean leaderless;
 
@@ -45,7 +45,6 @@ final class FaultInjectingMember implements MemberApi {
     private volatile long memberId;
     private final AtomicReference<@Nullable CommandPayload> missing = new AtomicReference<>();
     private final AtomicReference<@Nullable CommandPayload> overtaking = new AtomicReference<>();
-    private final AtomicBoolean leaderChanges = new AtomicBoolean();
 
     FaultInjectingMember(MemberApi member) {
         this.member = member;
@@ -69,13 +68,14 @@ final class FaultInjectingMember implements MemberApi {
         overtaking.set(command);
     }
 
-    /** Makes the next linearizable read fail with a leader change. */
-    void changeLeader() {
-        leaderChanges.set(true);
+    void loseLeader(boolean lost) {
+        report(lost ? new Fitness(Set.of(Problem.NO_LEADER), false, Fitness.MAX_LEADERLESS_TIMEOUTS, 0) : Fitness.WELL);
     }
 
-    void loseLeader(boolean lost) {
-        leaderless = lost;
+    void report(Fitness found) {
+        fitness = found;
+        leaderless = found.has(Problem.NO_LEADER);
+        fitnessListener.run();
     }
 
     @Override
@@ -110,10 +110,7 @@ final class FaultInjectingMember implements MemberApi {
             task.reject(EtcdError.TIMEOUT);
             return;
         }
-        if (leaderChanges.getAndSet(false)) {
-            task.reject(EtcdError.LEADER_CHANGED);
-            return;
-        }
+
         var late = missing.getAndSet(null);
         if (late == null) member.linearizableRead(task);
         else member.propose(late, outcome -> member.linearizableRead(task));
@@ -218,19 +215,20 @@ final class FaultInjectingMember implements MemberApi {
 
     /** Behaves like a replica that has run out of space. */
     void runOutOfSpace() {
-        shortage = new SpaceShortage("its disk is full", 0, true);
-        outOfService.run();
+        report(new Fitness(Set.of(Problem.FULL_HEAP), false, 0, 0));
     }
 
     @Override
     public ServiceStatus serviceStatus() {
-        var status = member.serviceStatus().withShortage(shortage);
-        return member.state().awaitsInstall() ? status.withStoreFault(StoreFault.AWAITS_INSTALL) : status;
+        var status = fitness == null
+                ? member.serviceStatus()
+                : member.serviceStatus().withFitness(fitness);
+        return member.state().awaitsInstall() ? status.withStoreFault(Problem.AWAITS_INSTALL) : status;
     }
 
     @Override
-    public void whileOutOfService(Runnable listener) {
-        outOfService = listener;
+    public void onFitnessChanged(Runnable listener) {
+        fitnessListener = listener;
     }
 
     @Override

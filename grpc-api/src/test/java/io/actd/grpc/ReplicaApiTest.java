@@ -96,7 +96,7 @@ class ReplicaApiTest {
         assertEquals("UNAVAILABLE " + error, events.status());
         assertEquals("UNAVAILABLE " + error, errorOf(() -> calls.get("k")));
         assertEquals(List.of(error), status().getErrorsList());
-        assertTrue(get("/readyz").body().contains("[-]space failed: its disk is full"));
+        assertTrue(get("/readyz").body().contains("[-]fitness failed: its heap is full"));
         assertEquals(503, get("/health").statusCode());
         assertEquals(200, get("/livez").statusCode());
     }

@@ -43,8 +43,6 @@ class TokenOfOtherMemberTest {
             sendRequest(server, "/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}", "");
             sendRequest(server, "/v3/auth/enable", "{}", "");
 
-            // A login does not fail because the leader changes.
-            member.changeLeader();
             sendRequest(server, "/v3/auth/authenticate", "{\"name\":\"root\",\"password\":\"secret\"}", "");
 
             var login = InternalAuthenticateRequest.newBuilder().setName("root").setSimpleToken("later");

@@ -36,7 +36,7 @@ class LargeRequestsIT {
 
     @Test
     void largeRequestsOnSmallHeaps_noMemberCrashesAndAllRestart() {
-        var cluster = Members.start(servers, Map.of("ACTD_JAVA_OPTS", HEAP), 3, Members.KEEP_SLOW_MEMBERS);
+        var cluster = Members.start(servers, Map.of("ACTD_JAVA_OPTS", HEAP), 3);
         for (int round = 0; round < Integer.getInteger("faults.scale", 1); round++) {
             fillWhileAFollowerIsDown(cluster);
             try (var client = cluster.member(random.nextInt(3)).connect()) {

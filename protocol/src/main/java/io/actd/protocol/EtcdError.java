@@ -98,6 +98,10 @@ public enum EtcdError {
     INSTALLING_SNAPSHOT(154, 14, "actd: this member is installing a snapshot: use another member"),
     /** Only in actd: the cluster continues without this member. Clients try another member. */
     MEMBER_NO_SPACE(149, 14, "actd: this member is out of space: use another member"),
+    /** Only in actd: the other members may have a leader. Clients try another member. */
+    MEMBER_CUT_OFF(170, 14, "actd: this member cannot reach a leader: use another member"),
+    /** Only in actd: the member does not apply the log in time, and others do. Clients try another member. */
+    MEMBER_BEHIND(171, 14, "actd: this member is far behind: use another member"),
     /** Only in actd. */
     NO_REPORT(153, 14, "actd: that member is unreachable, or runs an older release"),
     /** Only in actd, where the request has certainly taken effect. Clients do not retry its code. */
@@ -202,5 +206,11 @@ public enum EtcdError {
     /** Like {@link #throwIf(boolean)}, with a detail that follows the text. */
     public void throwIf(boolean condition, String detail) {
         if (condition) throw new RequestException(this, detail);
+    }
+
+    /** Returns whether a member has refused a call with this text, without effect, so that another one may serve it. */
+    public static boolean isRefusal(String text) {
+        return Stream.of(MEMBER_CUT_OFF, MEMBER_BEHIND, MEMBER_NO_SPACE, INSTALLING_SNAPSHOT, STORE_CORRUPT)
+                .anyMatch(error -> error.text.equals(text));
     }
 }

@@ -45,7 +45,7 @@ public record TlsErrors(String caOption, String identityOption) {
     /** The explanation for a server that closes a new connection without a response. */
     public String closedImmediately() {
         return "the server closed the connection immediately: if it requires TLS, use https:// and " + caOption
-                + "; otherwise it may be degraded or waiting for a quorum, which \"actdctl doctor\" shows";
+                + "; otherwise it may be waiting for a quorum, which \"actdctl doctor\" shows";
     }
 
     /** The explanation for a private key that is not the key of the certificate. */

@@ -59,6 +59,9 @@ public final class Call implements Requester {
     /** The only term in which this member may append the command, as its leader; 0 for any. */
     long term;
 
+    /** Whether the client has repeated the call so often after a refusal that it seems to know no other member. */
+    boolean keepsReturning;
+
     // These belong to the client's call, which is the root.
     private final Call root;
     private final Observers observers;
@@ -187,8 +190,8 @@ public final class Call implements Requester {
         var lifetime = caller.origin().lifetime();
         if (lifetime != null) lifetime.cancelled().thenRun(() -> fail(new RpcException(GrpcStatus.CONTEXT_CANCELED)));
         processor.failAtDeadline(this);
-        processor.failWithoutLeader(this);
-        processor.failOnStop(this);
+
+        processor.endWithService(this);
     }
 
     /** Returns whether the call has waited for another client, as a lock does. */
@@ -228,8 +231,9 @@ public final class Call implements Requester {
 
     /** Shows a response to the observers. Throws if the member must not send it. */
     void beforeSending(ResponseBody response) {
-        if (member().state().isCorrupt() && !response.isProgressNotification())
-            throw new RpcException(EtcdError.STORE_CORRUPT);
+        if (member().state().isCorrupt()
+                && !response.isProgressNotification()
+                && policy.consistency() != Consistency.LEADER) throw new RpcException(EtcdError.STORE_CORRUPT);
         observers.onResponse(response);
     }
 
@@ -445,12 +449,10 @@ public final class Call implements Requester {
         return policy.idempotence() != Operation.Idempotence.READ_ONLY;
     }
 
-    /** Returns the error if the member is out of service for this call. An operator can still administer a full member. */
-    @Nullable
-    EtcdError serviceError() {
-        if (policy.priority() == Priority.STATUS) return null;
-        var error = member().serviceError();
-        return error == EtcdError.MEMBER_NO_SPACE && root.policy.priority() == Priority.ADMIN ? null : error;
+    /** Returns whether this is an endless stream, or a call that waits for another client. */
+    boolean isLongLived() {
+        if (operation instanceof StreamOperation stream && !(operation instanceof Procedure)) return stream.isEndless();
+        return root.blocking || observers.isStream();
     }
 
     /** Returns whether the client has sent a request ID, and this is its command, for which the ID counts. */

@@ -1,6 +1,7 @@
 package io.actd.requests;
 
 import com.google.protobuf.Message;
+import io.actd.actors.api.Problem;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
@@ -74,6 +75,7 @@ final class CallSteps {
         var refusal = refusal(call);
         if (malformedMetadata != null) call.fail(RpcException.of(malformedMetadata));
         else if (refusal != null) call.fail(refusal);
+        else processor.failover.checkNew(call);
         return call;
     }
 
@@ -85,12 +87,7 @@ final class CallSteps {
                     case ALL, ALL_WITHOUT_QUORUM -> false;
                 };
         if (needsVoter && call.member().isManualLearner()) return EtcdError.NOT_SUPPORTED_FOR_LEARNER; // spec M-14
-        var outOfService = call.serviceError();
-        if (outOfService != null) return outOfService;
-        if (!call.caller().apiVersionIsUtf8()) return EtcdError.INVALID_CLIENT_API_VERSION;
-        return call.caller().requireLeader() && !call.member().status().hasLeader()
-                ? EtcdError.NO_LEADER
-                : null; // spec MD-2
+        return call.caller().apiVersionIsUtf8() ? null : EtcdError.INVALID_CLIENT_API_VERSION;
     }
 
     /** Runs the remaining steps of a unary call. The future fails only with {@link RpcException}. */
@@ -111,8 +108,15 @@ final class CallSteps {
     /** Step 2: holds the memory of the request until there is a response. */
     private void reserveMemory(Message request) {
         if (call.hasEnded()) return;
-        if (call.tryReserve(request)) verifyToken();
-        else call.fail(RpcException.noMemory());
+        if (!call.tryReserve(request)) call.fail(RpcException.noMemory());
+        else if (Failover.mustPause(call)) after(call.processor().delay(Failover.PAUSE), done -> acceptAfterPause());
+        else verifyToken();
+    }
+
+    private void acceptAfterPause() {
+        call.processor().failover.check(call, () -> true);
+        if (call.hasEnded()) call.releaseRequest();
+        else verifyToken();
     }
 
     /**
@@ -149,7 +153,7 @@ final class CallSteps {
 
     /** Step 5: rejects a request that is malformed in any state. */
     private void validate() {
-        RequestException.throwIfError(call.serviceError());
+        call.processor().failover.requireStore(call);
         call.operation()
                 .validate(
                         call.isNested()
@@ -163,19 +167,41 @@ final class CallSteps {
      * may lag behind a new token or a new permission, so it catches up before it rejects a token or a write.
      */
     private void authorize() {
-        if (call.policy().consistency() != Consistency.SERIALIZABLE) {
-            awaitReadIndex(call.policy().consistency(), this::authorizeNow);
+        if (call.policy().consistency().needsReadIndex()) {
+            catchUp(call.policy().consistency());
             return;
         }
         try {
             call.permissions();
         } catch (RequestException denied) {
-            if (call.isWrite() && denied.error() != EtcdError.INVALID_AUTH_TOKEN)
-                awaitReadIndex(Consistency.REPLICATED, this::authorizeNow);
+            if (call.isWrite() && denied.error() != EtcdError.INVALID_AUTH_TOKEN) catchUp(Consistency.REPLICATED);
             else after(call.awaitToken(), done -> authorizeNow());
             return;
         }
-        awaitFeature(VERSION_POLLS);
+        boolean proposes = call.isWrite()
+                && !call.isNested()
+                && call.term == 0
+                && call.policy().consistency() != Consistency.LEADER;
+        if (proposes && call.processor().failover.mayGetStuck()) catchUp(Consistency.REPLICATED);
+        else awaitFeature(VERSION_POLLS);
+    }
+
+    /** Waits for the read index, and so for an election. The client's call has had no effect yet, and may be refused. */
+    private void catchUp(Consistency consistency) {
+        if (call.isNested() && !opensStream) {
+            awaitReadIndex(consistency, this::authorizeNow);
+            return;
+        }
+        var failover = call.processor().failover;
+        failover.add(call);
+        ReadIndexWait.start(
+                call,
+                consistency,
+                () -> run(failover.remove(call) ? this::authorizeNow : call::releaseRequest),
+                failure -> {
+                    failover.remove(call);
+                    completeExceptionally(failure);
+                });
     }
 
     private void authorizeNow() {
@@ -282,7 +308,10 @@ final class CallSteps {
             call.result().completeExceptionally(failure);
         } else {
             call.releaseRequest();
-            call.fail(clientError(failure));
+            var error = clientError(failure);
+            if (error.is(EtcdError.STORE_CORRUPT) && !call.isWrite())
+                call.processor().failover.refuse(call, Problem.CORRUPT);
+            else call.fail(error);
         }
     }
 

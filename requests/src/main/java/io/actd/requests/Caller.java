@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public record Caller(
         Origin origin,
         Credentials credentials,
+        ClientType type,
         boolean requireLeader,
         @Nullable String apiVersion,
         @Nullable String traceParent,
@@ -66,6 +68,7 @@ public record Caller(
      * @param cancelled completes if the client may have gone before there is a response, as after a half-close in HTTP/1
      * @param closed completes when the response has been sent or the client has certainly gone
      * @param released completes then too, or earlier if the transport takes over the memory of a stalled response
+     * @param onRefused does the transport's part in moving such a client to another member, just before its call fails
      * @param admitted the memory with which the transport has admitted the request, until a call takes it
      * @param queuedNanos how long the request has waited in the transport's queues
      */
@@ -73,17 +76,21 @@ public record Caller(
             CompletableFuture<Done> cancelled,
             CompletableFuture<Done> closed,
             CompletableFuture<Done> released,
+            Consumer<ClientType> onRefused,
             AtomicReference<MemoryBudgets.@Nullable Reservation> admitted,
             long queuedNanos) {
         /** Creates the lifetime of a request that is not admitted yet. */
         public Lifetime(
-                CompletableFuture<Done> cancelled, CompletableFuture<Done> closed, CompletableFuture<Done> released) {
-            this(cancelled, closed, released, new AtomicReference<>(), 0);
+                CompletableFuture<Done> cancelled,
+                CompletableFuture<Done> closed,
+                CompletableFuture<Done> released,
+                Consumer<ClientType> onRefused) {
+            this(cancelled, closed, released, onRefused, new AtomicReference<>(), 0);
         }
 
         /** Returns the same lifetime for a request that has waited this long. */
         public Lifetime afterQueuing(long nanos) {
-            return nanos == queuedNanos ? this : new Lifetime(cancelled, closed, released, admitted, nanos);
+            return nanos == queuedNanos ? this : new Lifetime(cancelled, closed, released, onRefused, admitted, nanos);
         }
 
         /** Releases the memory of the request, unless a call has taken it. */
@@ -119,7 +126,7 @@ public record Caller(
 
     /** Returns a caller without metadata. */
     public static Caller of(Origin origin, Credentials credentials) {
-        return new Caller(origin, credentials, false, null, null, null, 0, PutMetadata.NONE);
+        return new Caller(origin, credentials, ClientType.OTHER, false, null, null, null, 0, PutMetadata.NONE);
     }
 
     /** Returns a key that is equal for calls on the same connection. The address is not enough, because a Unix socket has none. */

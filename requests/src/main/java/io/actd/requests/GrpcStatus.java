@@ -2,9 +2,11 @@ package io.actd.requests;
 
 import com.google.common.base.CaseFormat;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Pushback;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -13,8 +15,9 @@ import java.util.stream.Stream;
  * @param code the gRPC status code, 0 to 16
  * @param message not yet percent-encoded
  * @param retryAfterMillis how long the client should wait before it repeats a request that was not executed; 0 for no hint
+ * @param reason the actual error if the client needs another text as the message; otherwise empty
  */
-public record GrpcStatus(int code, String message, long retryAfterMillis) {
+public record GrpcStatus(int code, String message, long retryAfterMillis, String reason) {
     // The status codes that the API layer produces itself, as gRPC numbers them.
     public static final int CANCELLED = 1;
     public static final int UNKNOWN = 2;
@@ -42,12 +45,18 @@ public record GrpcStatus(int code, String message, long retryAfterMillis) {
 
     /** Creates a status without a retry hint. */
     public GrpcStatus(int code, String message) {
-        this(code, message, 0);
+        this(code, message, 0, "");
     }
 
     /** Returns a copy with this retry hint, rounded up to milliseconds. */
     public GrpcStatus retryAfter(Duration delay) {
-        return new GrpcStatus(code, message, Math.ceilDiv(delay.toNanos(), 1_000_000));
+        return new GrpcStatus(code, message, Math.ceilDiv(delay.toNanos(), 1_000_000), reason);
+    }
+
+    /** Returns the trailers that gRPC sends besides the code and the message. */
+    public Map<String, String> trailers() {
+        if (retryAfterMillis > 0) return Map.of(Pushback.TRAILER, Long.toString(retryAfterMillis));
+        return reason.isEmpty() ? Map.of() : Map.of("actd-reason", reason);
     }
 
     /** Returns the name of the code, e.g. {@code InvalidArgument}. */

@@ -6,14 +6,13 @@ import io.actd.protocol.RequestException;
 import io.actd.statemachine.operation.Operation.Consistency;
 import java.util.function.Consumer;
 
-/** Waits until this member has applied everything that was committed before (spec RG-1). It tries once more if the leader changes. */
+/** Waits until this member has applied everything that was committed before (spec RG-1). */
 final class ReadIndexWait implements ReadTask {
     private final Call call;
     private final Consistency consistency;
     private final Runnable onReady;
     private final Consumer<Throwable> onFailure;
     private final long startNanos;
-    private boolean retried;
 
     private ReadIndexWait(Call call, Consistency consistency, Runnable onReady, Consumer<Throwable> onFailure) {
         this.call = call;
@@ -36,11 +35,7 @@ final class ReadIndexWait implements ReadTask {
 
     @Override
     public void reject(EtcdError error) {
-        if (error == EtcdError.LEADER_CHANGED && !retried) {
-            retried = true;
-            call.member().linearizableRead(this);
-            return;
-        }
+
         call.times().add(CallTimes.Phase.READ_INDEX, call.nanoTime() - startNanos);
         boolean likeWrite = consistency == Consistency.REPLICATED
                 && error == EtcdError.TIMEOUT

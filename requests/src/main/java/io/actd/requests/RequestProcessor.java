@@ -12,17 +12,14 @@ import io.actd.statemachine.operation.Operation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The entry for every request of a member, whatever transport it came from. It runs {@link CallSteps} for each request, and holds what
@@ -31,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. No method blocks. Futures and sources fail only with {@link RpcException}.
  */
 public final class RequestProcessor {
-    private static final int CHECKS_WITHOUT_LEADER = 3;
 
     private final ActorSystem<?> system;
     private final MemberApi member;
@@ -50,9 +46,8 @@ public final class RequestProcessor {
     /** Has the share of a connection, so that its small requests are served while clients exhaust a budget. */
     private final Caller self;
 
-    private final Set<Call> endless = ConcurrentHashMap.newKeySet();
+    final Failover failover;
     private volatile boolean stopped;
-    private volatile @Nullable GrpcStatus drainStatus;
 
     /** @param listeners see the calls of clients, in this order */
     public RequestProcessor(
@@ -74,10 +69,7 @@ public final class RequestProcessor {
         this.authenticator = new Authenticator(member, settings.auth());
         this.scheduler = new Scheduler(system, member);
         this.proposer = new Proposer(member, settings.limits(), system.executionContext());
-        member.whileOutOfService(() -> endless.forEach(call -> {
-            var error = call.serviceError();
-            if (error != null) call.fail(error);
-        }));
+        this.failover = new Failover(member);
     }
 
     /**
@@ -276,40 +268,16 @@ public final class RequestProcessor {
         call.onClose(system.scheduler().scheduleOnce(remaining, expire, system.executionContext())::cancel);
     }
 
-    /** If the caller requires a leader, fails the call when several checks in a row find none (spec W-29). */
-    void failWithoutLeader(Call call) {
-        if (!call.caller().requireLeader()) return;
-        var withoutLeader = new AtomicInteger();
-        Runnable check = () -> {
-            if (member.status().hasLeader()) withoutLeader.set(0);
-            else if (withoutLeader.incrementAndGet() >= CHECKS_WITHOUT_LEADER) call.fail(EtcdError.NO_LEADER);
-        };
-        var interval = settings.electionTimeout();
-        var timer = system.scheduler().scheduleWithFixedDelay(interval, interval, check, system.executionContext());
-        call.onClose(timer::cancel);
-    }
-
-    void failOnStop(Call call) {
-        endless.add(call);
-        call.onClose(() -> endless.remove(call));
+    /** Ends a long-lived call when this member stops, or can no longer serve it. */
+    void endWithService(Call call) {
+        failover.add(call);
+        call.onClose(() -> failover.remove(call));
         if (stopped) call.fail(EtcdError.STOPPED);
-        else failIfDraining(call);
-    }
-
-    private void failIfDraining(Call call) {
-        var status = drainStatus;
-        if (status != null && !call.caller().equals(self)) call.fail(new RpcException(status));
-    }
-
-    /** Fails the endless streams and blocking calls of clients with this status, including later ones, until it is set to null. */
-    public void setDrainStatus(@Nullable GrpcStatus status) {
-        drainStatus = status;
-        endless.forEach(this::failIfDraining);
     }
 
     /** Fails all endless streams and all blocking calls with {@code etcdserver: server stopped} (spec W-33). */
     public void stop() {
         stopped = true;
-        endless.forEach(call -> call.fail(EtcdError.STOPPED));
+        failover.openCalls().stream().filter(Call::isLongLived).forEach(call -> call.fail(EtcdError.STOPPED));
     }
 }

@@ -85,6 +85,6 @@ public final class RpcException extends RuntimeException {
                 || status.message().startsWith("actd:");
         return keepsCode
                 ? this
-                : new RpcException(new GrpcStatus(GrpcStatus.UNKNOWN, status.message(), status.retryAfterMillis()));
+                : new RpcException(new GrpcStatus(GrpcStatus.UNKNOWN, status.message(), status.retryAfterMillis(), ""));
     }
 }

@@ -53,9 +53,8 @@ final class StreamLifecycle extends FlowStage<ResponseBody, ResponseBody> {
             AsyncCallback<Throwable> fail = createAsyncCallback(this::failStage);
             call.onFailure(fail::invoke);
             call.processor().failAtDeadline(call);
-            call.processor().failWithoutLeader(call);
-            if (!(call.operation() instanceof StreamOperation stream) || stream.isEndless())
-                call.processor().failOnStop(call);
+
+            if (call.isLongLived()) call.processor().endWithService(call);
         }
 
         @Override

@@ -40,8 +40,8 @@ public sealed interface MemberEvent {
     /** The member tries to hand over its leadership. The attempt may fail, for example if the member does not lead any more. */
     record TransferStarted(TransferReason reason) implements MemberEvent {}
 
-    /** The member sends its clients to the other members, or with null no longer does so. */
-    record DegradationChanged(ServiceStatus.@Nullable Degradation degradation) implements MemberEvent {}
+    /** The member has become much slower than the others for this reason, or with null no longer is. */
+    record DegradationChanged(@Nullable Problem reason) implements MemberEvent {}
 
     /** A configuration change was applied. It may have left the members as they were {@code before}. */
     record ConfChangeApplied(Entry entry, List<Member> before) implements MemberEvent {}

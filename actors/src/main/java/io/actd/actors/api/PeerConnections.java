@@ -2,12 +2,9 @@ package io.actd.actors.api;
 
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.ServerVersion;
-import io.actd.protocol.peer.PeerProto.Health;
-import io.actd.raft.Message;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +22,7 @@ public final class PeerConnections {
     private final ConcurrentHashMap<Long, Activity> byPeer = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, ServerVersion> versions = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, Long> heartbeatResponseNanos = new ConcurrentHashMap<>();
-    private final ConcurrentHashMap<Long, Health> health = new ConcurrentHashMap<>();
-    private final LongAdder commandBytes = new LongAdder();
+    private final ConcurrentHashMap<Long, HealthReport> health = new ConcurrentHashMap<>();
     private final Clock clock;
     private final long idleTimeoutNanos;
 
@@ -47,19 +43,6 @@ public final class PeerConnections {
         if (previous == null) byPeer.put(peer, new Activity(now, now, 0));
         else if (isIdle(previous, now)) byPeer.put(peer, new Activity(now, now, previous.disconnects() + 1));
         else byPeer.put(peer, new Activity(previous.firstNanos(), now, previous.disconnects()));
-    }
-
-    /** Counts the commands in a message that has arrived. */
-    public void recordCommands(Message message) {
-        if (message instanceof Message.AppendEntries append)
-            append.entries().forEach(entry -> commandBytes.add(entry.sizeBytes()));
-        if (message instanceof Message.ForwardedProposal proposal)
-            proposal.payloads().forEach(payload -> commandBytes.add(payload.bytes().length));
-    }
-
-    /** Returns the size of the commands that have arrived since the last call, in bytes. */
-    public long takeCommandBytes() {
-        return commandBytes.sumThenReset();
     }
 
     /** Records that this peer has responded to a heartbeat, so that Raft messages pass in both directions. */
@@ -120,13 +103,13 @@ public final class PeerConnections {
         return known.disconnects() + (isIdle(known, clock.nanoTime()) ? 1 : 0);
     }
 
-    /** Records what a member, which may be this one, has measured about itself; null if it reports nothing. */
-    public void recordHealth(long member, @Nullable Health reported) {
-        health.compute(member, (id, former) -> reported);
+    /** Records the report of a member, which may be this one. */
+    public void recordHealth(long member, HealthReport report) {
+        health.put(member, report);
     }
 
-    /** Returns the last report of a member, or null. It is current only while that member is connected. */
-    public @Nullable Health healthOf(long member) {
-        return health.get(member);
+    /** Returns the last report of a member. It is current only while that member is connected. */
+    public HealthReport healthOf(long member) {
+        return health.getOrDefault(member, HealthReport.NONE);
     }
 }

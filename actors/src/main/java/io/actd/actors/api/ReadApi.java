@@ -41,8 +41,8 @@ public interface ReadApi {
         return serviceStatus().error();
     }
 
-    /** Runs {@code listener}, which must not block, periodically while this member has a {@link #serviceError}, unless it is a voter that loads a snapshot. */
-    default void whileOutOfService(Runnable listener) {}
+    /** Runs {@code listener}, which must not block, whenever the {@link Fitness} of this member has changed. */
+    default void onFitnessChanged(Runnable listener) {}
 
     /** The executor for blocking reads, such as hashes and MVCC history. */
     Executor blockingExecutor();

@@ -2,8 +2,8 @@ package io.actd.actors.applier;
 
 import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberEvent;
+import io.actd.actors.api.Problem;
 import io.actd.actors.api.ReadTask;
-import io.actd.actors.api.ServiceStatus.StoreFault;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.backend.CorruptStoreException;
@@ -169,7 +169,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     /** Whether the next flush should begin as soon as it can. */
     private boolean flushDue;
 
-    private @Nullable StoreFault fault;
+    private @Nullable Problem fault;
 
     private Applier(
             ActorContext<Command> context,
@@ -240,23 +240,23 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     }
 
     private Behavior<Command> onReleaseIndex() {
-        setFault(StoreFault.AWAITS_INSTALL);
+        setFault(Problem.AWAITS_INSTALL);
         state.store().releaseIndex();
         owner.tell(new IndexReleased());
         return awaitingInstall();
     }
 
     private void onCheckStore() {
-        if (state.isCorrupt()) setFault(StoreFault.CORRUPT);
-        else if (fault == StoreFault.CORRUPT) setFault(null);
+        if (state.isCorrupt()) setFault(Problem.CORRUPT);
+        else if (fault == Problem.CORRUPT) setFault(null);
         applyCommitted();
     }
 
-    private void setFault(@Nullable StoreFault found) {
+    private void setFault(@Nullable Problem found) {
         if (found == fault) return;
         fault = found;
         dependencies.onStoreChanged().accept(found);
-        boolean lost = found == StoreFault.CORRUPT || found == StoreFault.AWAITS_INSTALL;
+        boolean lost = found == Problem.CORRUPT || found == Problem.AWAITS_INSTALL;
         owner.tell(lost ? new StoreLost(state.appliedIndex()) : new StoreRecovered());
     }
 
@@ -315,7 +315,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             try {
                 applied = apply(entry);
             } catch (CorruptStoreException e) {
-                setFault(state.isCorrupt() ? StoreFault.CORRUPT : StoreFault.AWAITS_REPAIR);
+                setFault(state.isCorrupt() ? Problem.CORRUPT : Problem.AWAITS_REPAIR);
                 timers.startSingleTimer(Retry.INSTANCE, RETRY_DELAY);
                 break;
             }

@@ -3,7 +3,7 @@ package io.actd.actors.applier;
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.OperationTimer;
-import io.actd.actors.api.ServiceStatus.StoreFault;
+import io.actd.actors.api.Problem;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.environment.Environment;
@@ -34,4 +34,4 @@ public record ApplierDependencies(
         Environment environment,
         MemberMetrics metrics,
         MemberListener listener,
-        Consumer<@Nullable StoreFault> onStoreChanged) {}
+        Consumer<@Nullable Problem> onStoreChanged) {}

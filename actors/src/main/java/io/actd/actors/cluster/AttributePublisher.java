@@ -57,6 +57,9 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
     /** Ticks for which a new leader waits for peer versions that it does not know yet. */
     private static final int VERSION_WAIT_TICKS = TICKS_PER_ELECTION_TIMEOUT;
 
+    /** A member that stays behind serves after this many attempts, because slow service is better than none. */
+    private static final int MAX_LATE_ATTEMPTS = 10;
+
     private final TimerScheduler<Command> timers;
     private final MemberApi member;
 
@@ -69,6 +72,7 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
 
     private boolean notified;
     private int attempt;
+    private int lateAttempts;
     private int ticksSinceAttempt;
 
     private boolean settingVersion;
@@ -173,6 +177,8 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
                     failure.error().text());
             return;
         }
+        // A member that has taken longer than an election timeout is still catching up, and would fail its first calls.
+        if (result.attempt() != attempt && ++lateAttempts < MAX_LATE_ATTEMPTS) return;
         published = true;
         publishing = false;
         log.atInfo()

@@ -1,8 +1,8 @@
 package io.actd.actors.cluster;
 
-import io.actd.actors.api.ServiceStatus;
+import io.actd.actors.api.Fitness;
+import io.actd.actors.api.Problem;
 import io.actd.actors.api.ServiceStatus.Phase;
-import io.actd.actors.api.ServiceStatus.StoreFault;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerQueries;
@@ -14,14 +14,13 @@ import io.actd.protocol.peer.PeerProto.StatusResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Asks peers for their status, and answers their queries. Members do not announce their status periodically, because on a busy cluster
- * the age of an announcement would look like lag. Thread-safe.
+ * Asks peers for the status that operators see, and answers their queries. The announced reports would not do, because
+ * on a busy cluster their age would look like lag. Thread-safe.
  */
 public final class StatusExchange {
-    private static final String CORRUPT = "its store is corrupt";
-    private static final String DEGRADED = "degraded, because ";
 
     private final MemberApi member;
     private final MemberConfig.Reconfiguration config;
@@ -50,23 +49,9 @@ public final class StatusExchange {
         return !status.getVersion().isEmpty();
     }
 
-    /** Returns whether the member has responded, and knows of no damage that would keep it from sending a snapshot. */
-    public static boolean hasIntactStore(MemberStatus status) {
-        return hasResponded(status) && !status.getProblem().equals(CORRUPT);
-    }
-
-    /** Returns whether the member's only problem is that it is much slower than the others. */
-    public static boolean isDegraded(MemberStatus status) {
-        return status.getProblem().startsWith(DEGRADED);
-    }
-
-    /** Returns whether the member could serve if another one left. A degraded member still votes, and then takes its clients back. */
-    public static boolean canServe(MemberStatus status) {
-        return status.getProblem().isEmpty() || isDegraded(status);
-    }
-
     private StatusResponse ownStatus() {
         var status = member.serviceStatus();
+        var fault = status.fitness().find(Problem::isFault);
         return StatusResponse.newBuilder()
                 .setVersion(ServerVersion.ACTD)
                 .setAppliedIndex(member.state().appliedIndex())
@@ -74,23 +59,22 @@ public final class StatusExchange {
                 .setStarting(status.phase().compareTo(Phase.SERVING) < 0)
                 .setStopping(status.phase() == Phase.STOPPING)
                 .setAwaitsHandover(status.awaitsHandover())
-                .setProblem(problem(status))
+                .setProblem(describe(status.fitness(), fault))
+                .setDegraded(fault != null && fault.isSlowness())
                 .setManaged(config.autoJoin())
                 .build();
     }
 
-    private String problem(ServiceStatus status) {
-        var state = member.state();
-        if (status.storeFault() == StoreFault.CORRUPT || state.store().damage().tableDamage() != null) return CORRUPT;
-        if (status.storeFault() == StoreFault.AWAITS_REPAIR) return "its next entry needs a corrupt record";
-        var shortage = status.shortage();
-        if (shortage != null) return shortage.reason();
-        var degradation = status.degradation();
+    /** The member's alarm says more than a problem with which it still serves. */
+    private String describe(Fitness fitness, @Nullable Problem fault) {
+        if (fitness.has(Problem.DAMAGED_TABLE)) return Problem.DAMAGED_TABLE.text();
+        var text = fault == null ? "" : (fault.isSlowness() ? "degraded, because " : "") + fitness.describe(fault);
+        if (fault != null && fault.error() != null) return text;
         return member.state().alarms().active(AlarmType.NONE).stream()
                 .filter(alarm -> alarm.getMemberID() == member.memberId())
                 .map(alarm -> "alarm " + alarm.getAlarm())
                 .findFirst()
-                .orElse(degradation == null ? "" : DEGRADED + degradation.reason());
+                .orElse(text);
     }
 
     private static MemberStatus reported(StatusResponse status) {
@@ -103,6 +87,7 @@ public final class StatusExchange {
                 .setStopping(status.getStopping())
                 .setAwaitsHandover(status.getAwaitsHandover())
                 .setProblem(status.getProblem())
+                .setDegraded(status.getDegraded())
                 .setManaged(status.getManaged())
                 .build();
     }

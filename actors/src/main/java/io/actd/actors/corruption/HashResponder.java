@@ -80,7 +80,8 @@ final class HashResponder {
             boolean lost = compacted > request.compactedRevision() && compacted != request.revision();
             if (recorded.isPresent())
                 respond(request, OptionalInt.of(recorded.get().hash()));
-            else if (lost || timedOut || member.serviceError() != null) respond(request, OptionalInt.empty());
+            else if (lost || timedOut || member.serviceStatus().storeFault() != null)
+                respond(request, OptionalInt.empty());
             else if (run == null && compacted == request.compactedRevision() && store.revision() >= request.revision())
                 run = new Run(request, store.compactor().incrementalHash(request.revision(), compacted));
         }

@@ -1,10 +1,10 @@
 package io.actd.actors.corruption;
 
 import io.actd.actors.api.MemberEvent;
-import io.actd.actors.api.ServiceStatus.StoreFault;
+import io.actd.actors.api.Problem;
 import io.actd.actors.api.TransferReason;
 import io.actd.actors.applier.StoreFlusher;
-import io.actd.actors.cluster.StatusExchange;
+import io.actd.actors.health.Measurement;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
@@ -14,8 +14,8 @@ import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.StoreDamage;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.protocol.extension.MemberStatus;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Acts on the damage that the store has found, and supplies the peers with the records that they ask for (ADR 25).
  *
- * <p>The {@link RecordFetcher} repairs damaged records. If that cannot help, this actor marks the store as corrupt, and Raft has it
- * replaced. It does so only while another voter has an intact store, because a damaged store serves more than none.
+ * <p>The {@link RecordFetcher} repairs damaged records. If that cannot help, this actor tells the member, which gives
+ * up the store while another voter has an intact one. Raft then replaces it.
  *
  * <p>Senders: the store and the applier send {@link Check}, and each peer one request at a time. Reads wait for this actor, so it has a
  * dispatcher of its own. On failure: restarted with its child, the {@link Scrubber}. The store remembers the damage.
@@ -47,9 +47,6 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
             "restore a backup, or stop the member and run \"actdutl salvage --data-dir DIR --output-dir NEW_DIR\"";
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-
-    /** After this many election timeouts without an intact voter, the member continues with its damaged store. */
-    private static final int MAX_ROUNDS_WITHOUT_SOURCE = 5;
 
     /** The messages of the repairer. */
     public sealed interface Command {}
@@ -65,9 +62,7 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
     /** A peer has responded to this member's request for records. */
     public record Received(PeerMessage.RecordResponse response) implements Command {}
 
-    private record VoterStatus(MvccStore about, long minIndex, MemberStatus status) implements Command {}
-
-    private enum AskVoters implements Command {
+    private enum ReportDamage implements Command {
         INSTANCE
     }
 
@@ -81,7 +76,8 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
             PeerTransport peers,
             Environment environment,
             Duration electionTimeout,
-            Runnable checkStore) {}
+            Runnable checkStore,
+            Consumer<Measurement> onMeasured) {}
 
     private final TimerScheduler<Command> timers;
     private final Dependencies dependencies;
@@ -95,11 +91,8 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
     /** Whether the applier needed a damaged record, as of the last time that the store was not corrupt. */
     private boolean awaitsRepair;
 
-    /** How often the voters were asked since one of them could have replaced the store. */
-    private int roundsWithoutSource;
-
-    /** The applied index when the voters were last asked. */
-    private long askedAtIndex = Long.MAX_VALUE;
+    /** The applied index when damage was last reported. */
+    private long reportedAtIndex = Long.MAX_VALUE;
 
     /** Creates the behavior, which must be spawned on {@link #dispatcher()}. */
     public static Behavior<Command> create(Dependencies dependencies) {
@@ -141,8 +134,8 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
                 case Check check -> check();
                 case Requested(var request) -> dependencies.peers().send(RecordFetcher.respond(request, store));
                 case Received(var response) -> onReceived(response);
-                case VoterStatus voter -> onVoterStatus(voter);
-                case AskVoters ask -> askVoters();
+
+                case ReportDamage due -> reportDamage();
             }
         } catch (BackendClosedException | CorruptStoreException e) {
             log.debug("the store was replaced, or has recorded further damage", e);
@@ -172,8 +165,8 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
         if (corrupt && !reportedCorruption) reportCorruption();
         reportedCorruption = corrupt;
         if (corrupt) return;
-        awaitsRepair = member.serviceStatus().storeFault() == StoreFault.AWAITS_REPAIR;
-        if (!timers.isTimerActive(AskVoters.INSTANCE)) askVoters();
+        awaitsRepair = member.serviceStatus().storeFault() == Problem.AWAITS_REPAIR;
+        if (!timers.isTimerActive(ReportDamage.INSTANCE)) reportDamage();
         if (damage.recordCount() == 0) return;
         timers.startSingleTimer(Check.INSTANCE, POLL_INTERVAL);
         fetcher.poll();
@@ -192,42 +185,18 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
                 : null;
     }
 
-    private void askVoters() {
+    /**
+     * Tells the member whether it needs a snapshot, and from whom. A voter that is far behind may need a snapshot
+     * itself, and one that has not applied the next entry may lack the same record.
+     */
+    private void reportDamage() {
         var reason = replacementReason();
-        if (reason == null && damage.corruption() == null) {
-            roundsWithoutSource = 0;
-            return;
-        }
-        if (++roundsWithoutSource == MAX_ROUNDS_WITHOUT_SOURCE) {
-            damage.setAbandoned(null);
-            if (reason != null)
-                log.error(
-                        "local store is damaged: {}; no other voter with an intact store responds. If there is none, {}",
-                        reason,
-                        ADVICE);
-        }
-        timers.startSingleTimer(AskVoters.INSTANCE, dependencies.electionTimeout());
-        var self = getContext().getSelf();
-        long minIndex = Math.min(askedAtIndex, member.state().appliedIndex());
-        askedAtIndex = member.state().appliedIndex();
-        for (long voter : member.state().membership().voters()) {
-            if (voter != member.memberId())
-                member.statusOf(voter).thenAccept(status -> self.tell(new VoterStatus(store, minIndex, status)));
-        }
-    }
-
-    /** A member reports its own damage before it asks, so of several that find damage at once, the last keeps its store. */
-    private void onVoterStatus(VoterStatus voter) {
-        var reason = replacementReason();
-        if (reason == null || voter.about() != store || !StatusExchange.hasIntactStore(voter.status())) return;
-        // A voter that is far behind may need a snapshot itself. One that has not applied the next entry may lack
-        // the same record.
-        long minIndex =
-                damage.tableDamage() != null ? voter.minIndex() : member.state().appliedIndex() + 1;
-        if (voter.status().getAppliedIndex() >= minIndex) {
-            roundsWithoutSource = 0;
-            damage.setAbandoned(reason);
-        }
+        long applied = member.state().appliedIndex();
+        long minIndex = damage.tableDamage() != null ? Math.min(reportedAtIndex, applied) : applied + 1;
+        dependencies.onMeasured().accept(new Measurement.Damage(damage, reason, minIndex));
+        if (reason == null) return;
+        reportedAtIndex = applied;
+        timers.startSingleTimer(ReportDamage.INSTANCE, dependencies.electionTimeout());
     }
 
     private void reportCorruption() {

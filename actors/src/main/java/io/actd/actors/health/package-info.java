@@ -1,4 +1,4 @@
-/** Measures how slow a member is, and moves the leadership and the clients away from it while the others are faster (ADR 26). */
+/** Measures how slow a member is, and decides what it does about that and about its other problems (ADR 26). */
 @NullMarked
 package io.actd.actors.health;
 

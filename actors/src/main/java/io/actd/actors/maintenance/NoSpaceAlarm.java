@@ -2,10 +2,14 @@ package io.actd.actors.maintenance;
 
 import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
+import io.actd.actors.member.MemberApi;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
 import io.actd.statemachine.CommandPayload;
+import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,5 +40,23 @@ public final class NoSpaceAlarm {
     public static boolean isRaised(ReadApi member) {
         return member.state().alarms().active(AlarmType.NOSPACE).stream()
                 .anyMatch(alarm -> alarm.getMemberID() == member.memberId());
+    }
+
+    /**
+     * Returns the ID of a member whose alarm this one may clear once it has room. That is its own, or that of a member
+     * which cannot: one that was removed, has become a replica, or has not followed this leader for {@code silence}.
+     * An alarm that a client has raised is never cleared.
+     */
+    public static Optional<Long> findClearable(MemberApi member, Duration silence) {
+        var alarms = member.state().alarms();
+        return alarms.active(AlarmType.NOSPACE).stream()
+                .filter(alarms::isAutomatic)
+                .map(AlarmMember::getMemberID)
+                .filter(id -> id == member.memberId()
+                        || member.state().members().find(id) == null
+                        || member.state().members().isReplica(id)
+                        || (member.status().isLeader()
+                                && member.connections().nanosSinceHeartbeatResponse(id) > silence.toNanos()))
+                .findFirst();
     }
 }

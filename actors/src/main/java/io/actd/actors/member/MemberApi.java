@@ -68,9 +68,9 @@ public interface MemberApi extends ProposalApi, ReadApi {
     /** The peers that are connected to this member. */
     PeerConnections connections();
 
-    /** Returns the policy for what this member knows about the voters now. */
-    default LeaderPolicy leaderPolicy() {
-        return LeaderPolicy.of(this, LeaderPolicy.IGNORE_DELAYS);
+    /** Returns what this member knows about the voters now. */
+    default Voters voters() {
+        return Voters.of(this, Voters.IGNORE_DELAYS);
     }
 
     /**

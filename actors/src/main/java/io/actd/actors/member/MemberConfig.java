@@ -19,7 +19,7 @@ import java.util.List;
  * @param heartbeat the duration of one tick
  * @param electionTimeout a multiple of {@code heartbeat}
  * @param preVote whether an election starts with a pre-vote (thesis §9.6)
- * @param avoidsSlowMembers whether the leadership and the clients leave this member if it is slower than the others (ADR 26)
+ * @param avoidsSlowMembers whether this member reacts if it is much slower than the others (ADR 26)
  * @param initialTickAdvance whether to shorten the first election timeout if there is no member to wait for
  *     (spec operations.md §2.1)
  * @param snapshotCount applied entries between two snapshots

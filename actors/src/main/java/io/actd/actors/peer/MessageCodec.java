@@ -72,10 +72,7 @@ final class MessageCodec {
                 m.requests().forEach(request -> batch.addRequests(encode(request)));
                 m.responses().forEach(response -> batch.addResponses(encode(response)));
             }
-            case PeerMessage.Probe m ->
-                out.getProbeBuilder()
-                        .setSentNanos(m.sentNanos())
-                        .setPadding(UnsafeByteOperations.unsafeWrap(new byte[m.paddingBytes()]));
+
             case PeerMessage.Alive m -> out.setAlive(m.body());
             case PeerMessage.Query(var from, var to, var id, HistoryPosition after) ->
                 out.getReportRequestBuilder().setId(id).setAfter(after);
@@ -268,12 +265,7 @@ final class MessageCodec {
                                 in.getLeaderBatch().getRequestsList(),
                                 m -> new LeaderRequest(from, to, m.getId(), decode(m))),
                         Lists.transform(in.getLeaderBatch().getResponsesList(), m -> decode(m, from, to)));
-            case PROBE ->
-                new PeerMessage.Probe(
-                        from,
-                        to,
-                        in.getProbe().getSentNanos(),
-                        in.getProbe().getPadding().size());
+
             case ALIVE -> new PeerMessage.Alive(from, to, in.getAlive());
             case STATUS_REQUEST ->
                 new PeerMessage.Query(
@@ -309,7 +301,7 @@ final class MessageCodec {
                 new PeerMessage.HashMismatch(from, to, in.getHashMismatch().getRevision());
             case RECORD_REQUEST -> new PeerMessage.RecordRequest(from, to, in.getRecordRequest());
             case RECORD_RESPONSE -> new PeerMessage.RecordResponse(from, to, in.getRecordResponse());
-            case BODY_NOT_SET -> throw new IllegalArgumentException("unknown message type");
+            case PROBE, BODY_NOT_SET -> throw new IllegalArgumentException("unknown message type");
         };
     }
 

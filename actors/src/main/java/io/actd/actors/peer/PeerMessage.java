@@ -24,10 +24,7 @@ public sealed interface PeerMessage {
                 message instanceof Message.AppendEntries || message instanceof Message.ForwardedProposal;
             case QueryResponse response -> response.body() instanceof MemberReport;
             default ->
-                this instanceof RepeatedProposal
-                        || this instanceof SnapshotChunk
-                        || this instanceof RecordResponse
-                        || this instanceof Probe;
+                this instanceof RepeatedProposal || this instanceof SnapshotChunk || this instanceof RecordResponse;
         };
     }
 
@@ -108,9 +105,6 @@ public sealed interface PeerMessage {
 
     /** Signals that the sender is alive, to members that get no other messages from it. */
     record Alive(long from, long to, PeerProto.Alive body) implements PeerMessage {}
-
-    /** Measures how long data takes on the Pipeline. {@code sentNanos} is on the sender's clock. */
-    record Probe(long from, long to, long sentNanos, int paddingBytes) implements PeerMessage {}
 
     /**
      * Asks the receiver about its local state; see {@link PeerQueries}.

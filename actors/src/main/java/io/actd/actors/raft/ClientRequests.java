@@ -63,9 +63,9 @@ final class ClientRequests {
 
     /** Takes the batched reads; null if there are none. */
     @Nullable
-    Event takeReads(long term) {
-        var batch = batcher.takeReads(term);
-        return batch.isEmpty() ? null : new Event.ReadIndex(reads.register(batch, term));
+    Event takeReads() {
+        var batch = batcher.takeReads();
+        return batch.isEmpty() ? null : new Event.ReadIndex(reads.register(batch));
     }
 
     void addConfChange(RaftNode.ChangeMembers change) {
@@ -94,9 +94,9 @@ final class ClientRequests {
         return reads.takeReady(readId);
     }
 
-    /** Retries the reads if the leader stays or transfers its leadership. Otherwise they fail once the next one is known (spec RG-3). */
+    /** Retries the reads with the next leader, whereas etcd fails them (spec RG-3). */
     void onReadDropped(long readId) {
-        reads.takeDropped(readId).forEach(batcher::retry);
+        reads.takeDropped(readId).forEach(batcher::add);
     }
 
     // ---- leadership transfers (spec MT-12)

@@ -230,7 +230,7 @@ final class RaftDriver {
     }
 
     private void onCampaign(long term, boolean isTransfer) {
-        if (isTransfer) batcher().onLeadershipTransfer(term);
+
         dependencies.listener().onEvent(new MemberEvent.ElectionStarted(term, isTransfer));
     }
 
@@ -246,10 +246,7 @@ final class RaftDriver {
         batcher().onBatchStarted();
         if (!status().hasLeader()) return;
         feed(requests.takeProposals(status().term()));
-        // A replica gets no vote requests, so it cannot tell a transfer from a failover.
-        if (dependencies.state().members().isReplica(dependencies.memberId()))
-            batcher().onLeadershipTransfer(status().term());
-        feed(requests.takeReads(status().term()));
+        feed(requests.takeReads());
     }
 
     private void onProposeInTerm(RaftNode.ProposeInTerm propose) {

@@ -42,21 +42,8 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
     /** Proposes a command only if this member is the leader of {@code term}. It is neither held nor forwarded. */
     public record ProposeInTerm(long term, CommandPayload command) implements Shared {}
 
-    /**
-     * A linearizable read (thesis §6.4).
-     *
-     * @param attemptedTerm the term of an earlier, unsuccessful attempt; 0 if there was none
-     */
-    public record Read(ReadTask task, long receivedNanos, long attemptedTerm) implements Shared {
-        /** Creates the first attempt of a read. */
-        public Read(ReadTask task, long receivedNanos) {
-            this(task, receivedNanos, 0);
-        }
-
-        Read attemptedIn(long term) {
-            return new Read(task, receivedNanos, term);
-        }
-    }
+    /** A linearizable read (thesis §6.4). */
+    public record Read(ReadTask task, long receivedNanos) implements Shared {}
 
     /** Commands that all roles handle. */
     sealed interface Shared extends Command {}

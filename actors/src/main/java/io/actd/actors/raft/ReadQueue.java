@@ -9,24 +9,23 @@ import java.util.Map;
 
 /** Reads that wait for their read index. The Raft core knows each batch of reads by a single id. */
 final class ReadQueue {
-    /** Reads that were submitted together, in one term. */
+    /** Reads that were submitted together. */
     private static final class Batch {
         final List<RaftNode.Read> reads;
-        final long term;
+
         boolean countedSlow;
 
-        Batch(List<RaftNode.Read> reads, long term) {
+        Batch(List<RaftNode.Read> reads) {
             this.reads = reads;
-            this.term = term;
         }
     }
 
     private final Map<Long, Batch> pending = new HashMap<>();
     private long lastReadId;
 
-    /** Registers a batch submitted in {@code term} and returns its id. */
-    long register(List<RaftNode.Read> reads, long term) {
-        pending.put(++lastReadId, new Batch(reads, term));
+    /** Registers a batch and returns its id. */
+    long register(List<RaftNode.Read> reads) {
+        pending.put(++lastReadId, new Batch(reads));
         return lastReadId;
     }
 
@@ -39,11 +38,10 @@ final class ReadQueue {
         return tasks;
     }
 
-    /** Removes a batch that the Raft core dropped and returns its reads, tagged with the term of this attempt. */
+    /** Removes a batch that the Raft core dropped and returns its reads. */
     List<RaftNode.Read> takeDropped(long readId) {
         var batch = pending.remove(readId);
-        if (batch == null) return List.of();
-        return batch.reads.stream().map(read -> read.attemptedIn(batch.term)).toList();
+        return batch == null ? List.of() : batch.reads;
     }
 
     /** Counts the batches received before {@code cutoffNanos}; each is counted only once. */

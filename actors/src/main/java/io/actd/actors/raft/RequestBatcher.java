@@ -22,10 +22,7 @@ final class RequestBatcher {
     private boolean batchScheduled;
     private List<Payload> proposals = new ArrayList<>();
     private List<RaftNode.Read> reads = new ArrayList<>();
-    private boolean hasRetriedReads;
 
-    /** The last term whose election was requested by the previous leader, 0 if none. */
-    private long transferTerm;
     /** Proposals to add to the batch on the next tick. */
     private final List<CommandPayload> deferred = new ArrayList<>();
 
@@ -63,17 +60,6 @@ final class RequestBatcher {
         deferred.clear();
     }
 
-    /** Requeues a read that the leader did not confirm. */
-    void retry(RaftNode.Read read) {
-        reads.add(read);
-        hasRetriedReads = true;
-    }
-
-    /** Records that the election of {@code term} is a leadership transfer, which fails no read. */
-    void onLeadershipTransfer(long term) {
-        transferTerm = Math.max(transferTerm, term);
-    }
-
     void reject(CommandPayload command, EtcdError error) {
         metrics.count(MemberCounter.PROPOSALS_FAILED, 1);
         pending.complete(command.requestId(), Outcome.failure(error));
@@ -89,22 +75,10 @@ final class RequestBatcher {
         return taken;
     }
 
-    /**
-     * Removes and returns the batched reads. Rejects those attempted in another term, because the leader has changed
-     * (spec RG-3), unless it has changed by a transfer.
-     */
-    List<RaftNode.Read> takeReads(long term) {
+    /** Removes and returns the batched reads. */
+    List<RaftNode.Read> takeReads() {
         var taken = reads;
         reads = new ArrayList<>(taken.size());
-        if (hasRetriedReads) {
-            hasRetriedReads = false;
-            taken.removeIf(read -> {
-                boolean leaderChanged =
-                        read.attemptedTerm() != 0 && read.attemptedTerm() != term && term != transferTerm;
-                if (leaderChanged) read.task().reject(EtcdError.LEADER_CHANGED);
-                return leaderChanged;
-            });
-        }
         return taken;
     }
 

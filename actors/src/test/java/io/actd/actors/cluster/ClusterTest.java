@@ -5,6 +5,7 @@ import static io.actd.actors.cluster.TestMember.awaitResult;
 import static io.actd.actors.cluster.TestMember.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.api.ReadTask;
@@ -14,6 +15,7 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.PutResponse;
+import io.actd.protocol.api.RangeResponse;
 import io.actd.raft.Message;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
@@ -214,7 +216,12 @@ class ClusterTest {
             assertFalse(lateRead.isDone(), "a partitioned leader cannot confirm a read");
 
             cluster.network.heal();
-            assertRejected(EtcdError.LEADER_CHANGED, lateRead);
+            assertNotEquals(
+                    "before",
+                    ((RangeResponse) ((Outcome.Success) lateRead.join()).response())
+                            .getKvs(0)
+                            .getValue()
+                            .toStringUtf8());
             ok(heldWrite); // it was never forwarded to a leader
             assertEquals("held", old.valueOf("k"));
         }

@@ -55,8 +55,8 @@ class DiskShortageTest {
 
     private static void awaitShortage(TestMember member, String reason) {
         await(reason, () -> {
-            var shortage = member.api().serviceStatus().shortage();
-            return shortage != null && shortage.reason().startsWith(reason);
+            var fitness = member.api().serviceStatus().fitness();
+            return fitness.problems().stream().map(fitness::describe).anyMatch(text -> text.startsWith(reason));
         });
     }
 
@@ -66,13 +66,18 @@ class DiskShortageTest {
     }
 
     @Test
-    void leaderRunsShort_handsOverAndLeavesServiceAlone() {
+    void leaderRunsShort_handsOverAndServesUntilItsDiskIsFull() {
         var full = cluster.leader();
         full.volume.freeMib = 200;
         awaitShortage(full, "its disk is nearly full, and it needs 86 MB more");
         await("handed over", () -> !full.api().status().isLeader());
         var leader = cluster.leader();
-        fill(full, 100);
+        full.volume.freeMib = 20;
+        await("measured", () -> full.api().serviceStatus().fitness().missingBytes() > 200 << 20);
+        assertNull(full.api().serviceError());
+        ok(full.put("k", "v"));
+
+        fill(full, 10);
         ok(leader.put("k", "v"));
         assertEquals(EtcdError.MEMBER_NO_SPACE, full.api().serviceError());
         assertEquals(0, leader.metrics.count("AlarmApplied"));
@@ -87,7 +92,7 @@ class DiskShortageTest {
         assertRejected(EtcdError.NO_SPACE, leader.put("k", "v"));
         full.getFirst().volume.freeMib = AMPLE_MIB;
         await("cleared", () -> !hasAlarm(leader));
-        awaitShortage(full.getLast(), "its disk is full");
+        ok(full.getLast().put("k", "v"));
         ok(leader.put("k", "v"));
     }
 
@@ -105,13 +110,14 @@ class DiskShortageTest {
     }
 
     @Test
-    void anotherVoterStops_fullVoterRestoresTheQuorum() {
+    void anotherVoterStops_fullVoterRestoresTheQuorumOnceItCanWrite() {
         var leader = cluster.leader();
         var full = cluster.follower();
-        fill(full, 100);
+        fill(full, 10);
         ok(leader.put("k", "v"));
         leader.kill();
         cluster.network.close(leader.id);
+        full.volume.freeMib = 100;
         awaitAlarmOf(full);
         assertEquals("v", full.valueOf("k"));
     }

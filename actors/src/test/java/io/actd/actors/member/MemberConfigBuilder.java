@@ -132,7 +132,7 @@ public final class MemberConfigBuilder {
                 heartbeat,
                 electionTimeout,
                 preVote,
-                /* avoidsSlowMembers= */ false,
+                /* avoidsSlowMembers= */ true,
                 initialTickAdvance,
                 snapshotCount,
                 catchupEntries,

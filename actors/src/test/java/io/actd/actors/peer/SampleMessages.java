@@ -129,7 +129,6 @@ final class SampleMessages {
                 new PeerMessage.RepeatedProposal(
                         new Message.ForwardedProposal(1, 2, 7, Entry.Type.NORMAL, List.of(payload("put a")))),
                 new PeerMessage.Alive(1, 2, PeerProto.Alive.getDefaultInstance()),
-                new PeerMessage.Probe(1, 2, -7, 3),
                 new PeerMessage.Alive(
                         1,
                         2,

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.api.MemberMetrics;
-import io.actd.actors.api.ReadTask;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
@@ -12,9 +11,7 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RequestHeader;
 import io.actd.statemachine.CommandPayload;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -23,29 +20,12 @@ class RequestBatcherTest {
     private final PendingResponses pending = new PendingResponses(10_000, MemoryBudgets.ofHeap(1 << 30));
     private final RequestBatcher batcher = new RequestBatcher(pending, MemberMetrics.NONE);
     private final Map<Long, Outcome> responses = new HashMap<>();
-    private final List<EtcdError> readErrors = new ArrayList<>();
 
     private CommandPayload command(long id, long receivedNanos) {
         assertTrue(pending.add(id, outcome -> responses.put(id, outcome), receivedNanos, 1, null));
         return CommandPayload.of(InternalRaftRequest.newBuilder()
                 .setHeader(RequestHeader.newBuilder().setID(id))
                 .build());
-    }
-
-    private RaftNode.Read read() {
-        return new RaftNode.Read(
-                new ReadTask() {
-                    @Override
-                    public void run() {
-                        throw new AssertionError("the read was never confirmed");
-                    }
-
-                    @Override
-                    public void reject(EtcdError error) {
-                        readErrors.add(error);
-                    }
-                },
-                0);
     }
 
     @Test
@@ -62,15 +42,5 @@ class RequestBatcherTest {
         assertEquals(1, batcher.expireProposals(50, EtcdError.DEADLINE_EXCEEDED));
         assertEquals(Map.of(1L, Outcome.failure(EtcdError.DEADLINE_EXCEEDED)), responses);
         assertEquals(1, batcher.takeProposals(7).size());
-    }
-
-    @Test
-    void droppedRead_isRetriedOnlyInSameTerm() { // spec RG-3
-        batcher.retry(read().attemptedIn(5));
-        assertEquals(1, batcher.takeReads(5).size());
-        batcher.add(read());
-        batcher.retry(read().attemptedIn(5));
-        assertEquals(1, batcher.takeReads(6).size());
-        assertEquals(List.of(EtcdError.LEADER_CHANGED), readErrors);
     }
 }

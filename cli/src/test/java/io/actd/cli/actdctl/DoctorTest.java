@@ -533,7 +533,7 @@ class DoctorTest {
 
         var heap = m(4).member().memory().of(MemoryBudgets.Budget.STATE);
         heap.measureWith(() -> heap.limitBytes() + 1);
-        follow("out-of-service", sees("m4 rejects clients"));
+        follow("out-of-service", sees("m4 has a problem with its space or its store"));
         heap.measureWith(() -> 0);
         seesNo("[out-of-service]");
 

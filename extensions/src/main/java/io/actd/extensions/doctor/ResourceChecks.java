@@ -3,7 +3,6 @@ package io.actd.extensions.doctor;
 import static io.actd.extensions.doctor.Findings.duration;
 import static io.actd.extensions.doctor.Findings.quoted;
 
-import io.actd.actors.cluster.StatusExchange;
 import io.actd.actors.corruption.StoreRepairer;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.extension.ClientActivityResponse;
@@ -33,7 +32,7 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
     void run() {
         var report = cluster.of(member).report();
         var resources = report.getResources();
-        if (StatusExchange.isDegraded(member)) degradation();
+        if (member.getDegraded()) degradation();
         else service();
         damage(resources);
         fsyncs(report);
@@ -49,12 +48,12 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
     }
 
     private void degradation() {
-        found.add("degraded-member", name() + " sends its clients to the other members")
+        found.add("degraded-member", name() + " is much slower than the other members")
                 .setCritical(true)
                 .setEvidence("It is " + member.getProblem() + ".")
                 .setAdvice(
                         "Check its CPU limit, the load of its host, the disk of its data directory and its network. "
-                                + "It serves again by itself once it keeps up. If its store hangs, repair the disk and restart it.")
+                                + "It becomes ready again by itself once it keeps up. If its store hangs, repair the disk and restart it.")
                 .addCommands("vmstat 1 5")
                 .addCommands("iostat -x 1 5");
     }
@@ -64,11 +63,11 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                 || cluster.status().getAlarmsList().stream()
                         .anyMatch(alarm ->
                                 alarm.getMemberID() == member.getMember().getID())) return;
-        found.add("out-of-service", name() + " rejects clients")
+        found.add("out-of-service", name() + " has a problem with its space or its store")
                 .setCritical(true)
                 .setEvidence("It reports: " + member.getProblem() + ".")
                 .setAdvice(
-                        "It returns by itself once it has space again, or the leader has replaced its corrupt store.")
+                        "It recovers by itself once it has space again, or the leader has replaced its corrupt store.")
                 .addCommands("actdctl cluster status");
     }
 

@@ -100,7 +100,7 @@ final class MemberTracker {
                 settings,
                 member.memberId(),
                 views,
-                member.leaderPolicy().successors(),
+                member.voters().successors(),
                 managed.getMovingFrom(),
                 transferFailed,
                 electionTimeout);
@@ -122,7 +122,7 @@ final class MemberTracker {
         var flags = EnumSet.noneOf(Flag.class);
         if (membership.isVoter(id)) flags.add(Flag.VOTER);
         if (reported && !silent) flags.add(Flag.RESPONDING);
-        if (member.leaderPolicy().isSlow(id)) flags.add(Flag.SLOW);
+        if (member.voters().isSlow(id)) flags.add(Flag.SLOW);
         if (down) flags.add(Flag.DOWN);
         if (caughtUp) flags.add(Flag.CAUGHT_UP);
         if (status.getAppliedIndex() >= membershipIndex) flags.add(Flag.KNOWS_MEMBERSHIP);

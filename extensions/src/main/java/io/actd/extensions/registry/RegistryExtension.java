@@ -48,7 +48,7 @@ public final class RegistryExtension implements Extension {
     private static void startDns(DnsSettings settings, OpenedMember member, MemberSetup setup) throws IOException {
         var api = member.api();
         // Until the member has caught up, its store may lag. That is better than no answer only if there is no leader.
-        BooleanSupplier serving = () -> !api.serviceStatus().isOutOfService()
+        BooleanSupplier serving = () -> api.serviceError() == null
                 && (api.serviceStatus().caughtUp()
                         || (member.restarted() && !api.status().hasLeader()));
         var dns = new DnsServer(

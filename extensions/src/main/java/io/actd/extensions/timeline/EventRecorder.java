@@ -2,8 +2,8 @@ package io.actd.extensions.timeline;
 
 import com.google.common.base.Ascii;
 import io.actd.actors.api.MemberEvent;
+import io.actd.actors.api.Problem;
 import io.actd.actors.api.ReadApi;
-import io.actd.actors.api.ServiceStatus.Degradation;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.ServerVersion;
@@ -97,15 +97,15 @@ final class EventRecorder {
                 event(Kind.PROCESS, name(state, history.memberId()) + " stopped", "graceful shutdown")));
     }
 
-    private void recordDegradation(@Nullable Degradation degradation) {
+    private void recordDegradation(@Nullable Problem degradation) {
         var name = name(state, history.memberId());
         history.addEvent(
                 degradation == null
                         ? event(
                                 Kind.PROCESS,
                                 name + " was no longer degraded",
-                                "it kept up again, or the others could not take its clients")
-                        : event(Kind.PROCESS, name + " sent its clients to the other members", degradation.reason())
+                                "it kept up again, or the others were no better")
+                        : event(Kind.PROCESS, name + " became degraded", degradation.text())
                                 .setFailure(true));
     }
 

@@ -96,7 +96,9 @@ class ReplicaTest {
             var replica = decide(cluster, MembershipEvent.Action.DEMOTE, cluster.follower());
             var leader = cluster.leader();
             var notified = new CompletableFuture<Boolean>();
-            replica.api().whileOutOfService(() -> notified.complete(true));
+            replica.api().onFitnessChanged(() -> {
+                if (replica.api().serviceError() != null) notified.complete(true);
+            });
             fillHeap(replica, 110);
             awaitResult(notified);
             assertEquals(EtcdError.MEMBER_NO_SPACE, replica.api().serviceError());

@@ -4,6 +4,7 @@ import io.actd.grpc.auth.CommonName;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.RequestId;
 import io.actd.requests.Caller;
+import io.actd.requests.ClientType;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
@@ -37,6 +38,8 @@ public final class Metadata {
     private @Nullable String authorization;
     private PutMetadata put = PutMetadata.NONE;
     private boolean gateway;
+    private String userAgent = "";
+    private boolean json;
     private long deadlineNanos;
 
     /**
@@ -50,6 +53,7 @@ public final class Metadata {
             case "client-api-version" -> version = version != null ? version : value;
             case "traceparent" -> traceParent = traceParent != null ? traceParent : value;
             case RequestId.HEADER -> requestId = requestId != null ? requestId : value;
+            case "user-agent" -> userAgent = value;
             case "token" -> token = token != null ? token : value;
             case "authorization" -> authorization = authorization != null ? authorization : value;
             case "grpcgateway-accept" -> gateway = true; // spec A-33
@@ -65,6 +69,11 @@ public final class Metadata {
         long nanos = parseTimeoutNanos(timeout);
         setDeadlineAfter(nanos);
         return nanos != MALFORMED;
+    }
+
+    /** Marks the caller as a program that uses the JSON gateway. */
+    public void setJson() {
+        json = true;
     }
 
     /** Sets the deadline of the call, counted from now. */
@@ -86,6 +95,7 @@ public final class Metadata {
         return new Caller(
                 origin,
                 new Caller.Credentials.Presented(credential, () -> tls == null ? null : CommonName.of(tls)),
+                json ? ClientType.JSON : ClientType.ofGrpc(userAgent, version != null),
                 "true".equals(leader),
                 version,
                 traceParent,

@@ -46,6 +46,8 @@ record JsonHeaders(Caller caller, boolean trailers) {
         }
         // The certificate may be a proxy's, and must not turn all clients behind it into one user.
         metadata.add("grpcgateway-accept", "");
+        // A browser knows no other member, and should show the error.
+        if (request.getHeader("origin").isEmpty()) metadata.setJson();
         return new JsonHeaders(metadata.caller(request), trailers);
     }
 

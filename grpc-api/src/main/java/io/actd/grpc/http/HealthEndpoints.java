@@ -14,7 +14,7 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.protobuf.Message;
-import io.actd.actors.api.ServiceStatus.StoreFault;
+import io.actd.actors.api.Problem;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmType;
@@ -24,7 +24,6 @@ import io.actd.requests.maintenance.HealthRead;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * <p>{@code /health} checks alarms, the leader, a read and the client ports, and reports the first failure as the reason (spec OP-71,
  * OP-72). With {@code serializable=true} it is a liveness probe, which passes without a leader and therefore without client ports.
  *
- * <p>{@code /livez} and {@code /readyz} run all their checks, even if one fails, or a single one (spec OP-73). Without a leader
+ * <p>{@code /livez} and {@code /readyz} run all their checks, even if one fails, or a single one (spec OP-73). During an election
  * {@code /readyz} takes as long as a linearizable read may wait (spec OP-74). While a client port is closed or the member is out of space
  * or degraded, every path under {@code /readyz} fails, whichever checks it includes.
  */
@@ -90,17 +89,15 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
 
     private CompletionStage<String> firstFailure(List<String> excluded, boolean serializable) {
         var info = processor.info();
-        if (info.service().storeFault() == StoreFault.CORRUPT) return completedFuture("ALARM " + AlarmType.CORRUPT);
+        if (info.service().storeFault() == Problem.CORRUPT) return completedFuture("ALARM " + AlarmType.CORRUPT);
         for (var active : info.alarms()) {
             var type = active.getAlarm();
             if (type == AlarmType.UNRECOGNIZED) return completedFuture("ALARM UNKNOWN");
             if (!excluded.contains(type.name())) return completedFuture("ALARM " + type.name());
         }
         if (!serializable && !info.hasLeader()) return completedFuture("RAFT NO LEADER");
-        if (!serializable && info.service().shortage() != null)
-            return completedFuture(EtcdError.MEMBER_NO_SPACE.text());
-        var degradation = info.service().degradation();
-        if (!serializable && degradation != null) return completedFuture(degradation.message());
+        var fault = info.service().error();
+        if (!serializable && fault != null) return completedFuture(fault.text());
         return read(serializable).thenApply(error -> {
             if (!error.isEmpty()) return "RANGE ERROR:" + error;
             return serializable || serving.getAsBoolean() ? "" : NOT_SERVING;
@@ -145,11 +142,11 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         results.forEach((name, result) -> errors.put(name, result.join()));
         errors.forEach((name, error) -> metrics.recordProbe(type, name, error.isEmpty()));
         if (!path.endsWith(MEMBERSHIP)) errors.remove(MEMBERSHIP, "");
-        var shortage = processor.info().service().shortage();
+
         if (type.equals("readyz") && !serving.getAsBoolean()) errors.put("client_listeners", NOT_SERVING);
-        if (type.equals("readyz") && shortage != null) errors.put("space", shortage.reason());
-        var degradation = processor.info().service().degradation();
-        if (type.equals("readyz") && degradation != null) errors.put("degradation", degradation.reason());
+        var fitness = processor.info().service().fitness();
+        var fault = fitness.whyNotReady();
+        if (type.equals("readyz") && fault != null) errors.put("fitness", fitness.describe(fault));
         var lines = new StringBuilder();
         errors.forEach((name, error) ->
                 lines.append(error.isEmpty() ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + error + "\n"));
@@ -165,7 +162,7 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
 
     private String corruption() {
         var info = processor.info();
-        if (info.service().storeFault() == StoreFault.CORRUPT) return EtcdError.STORE_CORRUPT.text();
+        if (info.service().storeFault() == Problem.CORRUPT) return EtcdError.STORE_CORRUPT.text();
         boolean corrupt = info.alarms().stream().anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
         return corrupt ? "alarm activated: CORRUPT" : "";
     }
@@ -173,13 +170,12 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
     /** A member that awaits a store is alive, but not ready. */
     private CompletableFuture<String> read(boolean serializable) {
         var service = processor.info().service();
-        if (service.storeFault() != null)
-            return completedFuture(
-                    serializable ? "" : Objects.requireNonNull(service.error()).text());
-        if (service.hung() && serializable) return completedFuture("its store hangs");
+        var fault = service.error();
+        if (!serializable && fault == null && service.fitness().has(Problem.CUT_OFF)) fault = EtcdError.MEMBER_CUT_OFF;
+        if (!serializable && fault != null) return completedFuture(fault.text());
+        if (serializable && service.fitness().has(Problem.HUNG)) return completedFuture(Problem.HUNG.text());
         // A restart would only put a member that is merely slow further behind, so such a member is alive.
-        var degradation = service.degradation();
-        if (degradation != null) return completedFuture(serializable ? "" : degradation.message());
+        if (serializable && (fault != null || service.fitness().whyNotReady() != null)) return completedFuture("");
         var error = processor
                 .call(new HealthRead(serializable), 0, Message.class)
                 .handle((response, failure) ->

@@ -1,9 +1,9 @@
 package io.actd.grpc.rpc;
 
+import com.google.common.collect.Lists;
 import com.google.common.escape.Escaper;
 import com.google.common.net.PercentEscaper;
 import io.actd.grpc.call.StreamedBody;
-import io.actd.protocol.Pushback;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseSink;
 import io.actd.requests.RpcException;
@@ -65,8 +65,9 @@ public final class GrpcResponses {
         var code = RawHeader.create("grpc-status", Integer.toString(status.code()));
         if (status.message().isEmpty()) return List.of(code);
         var message = RawHeader.create("grpc-message", percentEncoded(status.message()));
-        if (status.retryAfterMillis() == 0) return List.of(code, message);
-        return List.of(code, message, RawHeader.create(Pushback.TRAILER, Long.toString(status.retryAfterMillis())));
+        var all = Lists.<HttpHeader>newArrayList(code, message);
+        status.trailers().forEach((name, value) -> all.add(RawHeader.create(name, value)));
+        return all;
     }
 
     /**

@@ -22,20 +22,24 @@ import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 import io.grpc.MethodDescriptor;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * {@code grpc.health.v1.Health}, for one caller: the whole server is SERVING while its client ports accept connections (spec MD-5).
+ * {@code grpc.health.v1.Health}, for one caller: the whole server is SERVING while its client ports accept
+ * connections (spec MD-5), and it has no fault for which clients should avoid it.
  *
  * @param shutdown tells the watchers that the member is about to stop
  */
 record HealthService(RequestProcessor processor, Caller caller, BooleanSupplier serving, SharedKillSwitch shutdown)
         implements Health {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     @Override
     public CompletionStage<HealthCheckResponse> check(HealthCheckRequest request) {
@@ -62,16 +66,22 @@ record HealthService(RequestProcessor processor, Caller caller, BooleanSupplier 
         return RpcMethod.of(method, empty -> new Report(request, this));
     }
 
+    private ServingStatus status() {
+        boolean ready =
+                serving.getAsBoolean() && processor.info().service().fitness().whyNotReady() == null;
+        return ready ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+    }
+
     private static HealthCheckResponse response(ServingStatus status) {
         return HealthCheckResponse.newBuilder().setStatus(status).build();
     }
 
-    /** Fails on a manual learner and on a member that is out of service, so that clients avoid such a member. */
+    /** Fails on a manual learner so that clients avoid such a member. */
     private record Report(Message request, HealthService health) implements Procedure, StreamOperation {
 
         @Override
         public Policy policy() {
-            return Policy.read(Priority.LEASE, null, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
+            return Policy.read(Priority.STATUS, null, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
         }
 
         @Override
@@ -98,21 +108,22 @@ record HealthService(RequestProcessor processor, Caller caller, BooleanSupplier 
         @Override
         public CompletionStage<HealthCheckResponse> execute(Call call) {
             if (namesService()) throw new RpcException(new GrpcStatus(GrpcStatus.NOT_FOUND, "unknown service"));
-            var degradation = health.processor.info().service().degradation();
-            if (degradation != null)
-                throw new RpcException(new GrpcStatus(GrpcStatus.UNAVAILABLE, degradation.message()));
-            return CompletableFuture.completedFuture(
-                    response(health.serving.getAsBoolean() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING));
+            return CompletableFuture.completedFuture(response(health.status()));
         }
 
         @Override
         public Source<ResponseBody, NotUsed> open(Call call) {
             var statuses = namesService()
                     ? Source.single(ServingStatus.SERVICE_UNKNOWN)
-                    : Source.single(ServingStatus.SERVING)
-                            .concat(Source.<ServingStatus>never().via(health.shutdown.flow()))
+                    : Source.tick(Duration.ZERO, POLL_INTERVAL, health)
+                            .map(HealthService::status)
+                            .mapMaterializedValue(timer -> NotUsed.getInstance())
+                            .via(health.shutdown.flow())
                             .concat(Source.single(ServingStatus.NOT_SERVING));
-            return statuses.map(status -> ResponseBody.of(response(status))).concat(Source.never());
+            var last = new AtomicReference<ServingStatus>();
+            return statuses.filter(status -> last.getAndSet(status) != status)
+                    .map(status -> ResponseBody.of(response(status)))
+                    .concat(Source.never());
         }
     }
 }

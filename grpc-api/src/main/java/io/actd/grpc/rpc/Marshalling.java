@@ -7,7 +7,6 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.NestedMessageCounter;
-import io.actd.protocol.Pushback;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;
@@ -74,8 +73,7 @@ final class Marshalling {
 
     private static Trailers trailers(Throwable failure) {
         var metadata = new MetadataBuilder();
-        if (failure instanceof RpcException known && known.status().retryAfterMillis() > 0)
-            metadata.addText(Pushback.TRAILER, Long.toString(known.status().retryAfterMillis()));
+        if (failure instanceof RpcException known) known.status().trailers().forEach(metadata::addText);
         return new Trailers(status(failure), metadata.build());
     }
 

@@ -3,6 +3,7 @@ package io.actd.grpc.transport;
 import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.Caller;
+import io.actd.requests.ClientType;
 import io.actd.requests.Limit;
 import io.actd.requests.memory.ClientMemory;
 import io.actd.requests.scheduler.Client;
@@ -53,6 +54,9 @@ final class ClientConnection extends ChannelDuplexHandler {
     /** How long a rejection marks a connection as overloaded. Further ones do not extend that, because the mark itself causes them. */
     private static final Duration OVERLOAD_DURATION = Duration.ofSeconds(3);
 
+    /** A Go client whose calls are refused connects again this often, because a load balancer may have another member. */
+    private static final Duration MAX_REFUSED_AGE = Duration.ofSeconds(10);
+
     private static final int MAX_CACHED_TOKEN_CHARS = 2048;
 
     /** The client that sends requests with this token, and its view of the memory. */
@@ -102,6 +106,8 @@ final class ClientConnection extends ChannelDuplexHandler {
     private boolean lastReadWasFull;
     private boolean paused;
     private boolean flushScheduled;
+    private final long openedNanos = System.nanoTime();
+    private boolean moving;
 
     ClientConnection(ClientPort port, Channel channel) {
         this.port = port;
@@ -140,6 +146,15 @@ final class ClientConnection extends ChannelDuplexHandler {
         if (token == null || (who.kind() == Client.Kind.USER && token.length() <= MAX_CACHED_TOKEN_CHARS))
             sender = found;
         return found;
+    }
+
+    /** Asks a gRPC client whose call is refused to leave this connection, if that helps it to reach another member. */
+    void moveClient(ClientType type) {
+        boolean old = System.nanoTime() - openedNanos > MAX_REFUSED_AGE.toNanos();
+        if (moving || !(type == ClientType.GRPC_JAVA || (type == ClientType.ETCD_GO && old))) return;
+        moving = true;
+        if (type == ClientType.GRPC_JAVA) port.endpoint.gate().rejectReconnection(addressOf(channel));
+        channel.pipeline().fireUserEventTriggered(ClientPort.Event.SHUTDOWN);
     }
 
     void addAwaitingTurn(int change) {

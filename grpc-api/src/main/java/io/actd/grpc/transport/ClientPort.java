@@ -265,16 +265,11 @@ public final class ClientPort {
         if (draining.compareAndSet(false, true) && !loops.isShuttingDown()) {
             listener.close().addListener(unbound -> {
                 connections.newCloseFuture().addListener(drained -> close());
-                drainConnections();
+                connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(Event.SHUTDOWN));
                 clientsNotified.complete(Done.getInstance());
             });
         }
         return clientsNotified.applyToEither(closed, done -> done);
-    }
-
-    /** Closes each open connection after its last response. Its client learns that before any response that is written later. */
-    public void drainConnections() {
-        connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(Event.SHUTDOWN));
     }
 
     /** Drains the port, and closes the connections that are still open after {@code grace}. */

@@ -4,6 +4,7 @@ import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.rpc.GrpcResponses;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.Caller;
+import io.actd.requests.ClientType;
 import io.actd.requests.Limit;
 import io.actd.requests.RpcException;
 import io.netty.buffer.ByteBuf;
@@ -39,8 +40,8 @@ abstract class Exchange {
     final RequestBody body;
 
     final ResponseSender sender;
-    final Caller.Lifetime lifetime =
-            new Caller.Lifetime(new CompletableFuture<>(), new CompletableFuture<>(), new CompletableFuture<>());
+    final Caller.Lifetime lifetime = new Caller.Lifetime(
+            new CompletableFuture<>(), new CompletableFuture<>(), new CompletableFuture<>(), this::onRefused);
 
     /** Null once the handler has the request. */
     private @Nullable Admission admission;
@@ -81,6 +82,11 @@ abstract class Exchange {
 
     /** Notifies the client that the exchange has failed, and closes it. */
     abstract void reset();
+
+    /** Closes an exchange that has no response yet, in a way that lets the client repeat its request elsewhere. */
+    void refuse() {
+        reset();
+    }
 
     /** Changes the number of requests on which the handler works. The exchange may be closed already. */
     void addUnhandled(int change) {}
@@ -221,6 +227,14 @@ abstract class Exchange {
         connection.reportExceeded(Limit.METADATA);
         body.discard();
         respond(reason.response);
+    }
+
+    /** May be called on any thread. A stream whose response has begun ends with its error instead of a reset. */
+    private void onRefused(ClientType type) {
+        connection.runOnLoop(() -> {
+            connection.moveClient(type);
+            if ((type == ClientType.GRPC_JAVA || type == ClientType.JSON) && !sender.isStreamed()) refuse();
+        });
     }
 
     private void respondLater(HttpResponse response) {

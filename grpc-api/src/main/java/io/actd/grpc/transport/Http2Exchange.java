@@ -177,6 +177,11 @@ final class Http2Exchange extends Exchange {
         reset(INTERNAL_ERROR);
     }
 
+    @Override
+    void refuse() {
+        reset(REFUSED_STREAM);
+    }
+
     void reset(Http2Error error) {
         if (isClosed()) return;
         close();

@@ -47,12 +47,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     private void detectHttp(ChannelHandlerContext context, ByteBuf in) {
         boolean http2 = HTTP2.equals(in.toString(in.readerIndex(), HTTP2.length(), StandardCharsets.US_ASCII));
-        if (http2 && connection.port.endpoint.gate().isStatusOnly()) {
-            in.skipBytes(in.readableBytes());
-            connection.abort();
-        } else {
-            startHttp(context, http2);
-        }
+        if (!startHttp(context, http2)) in.skipBytes(in.readableBytes());
     }
 
     private void startTls(ChannelHandlerContext context, SslContext server) {
@@ -73,10 +68,22 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         });
     }
 
-    private void startHttp(ChannelHandlerContext context, boolean http2) {
+    /** Returns false if it has closed the connection instead. */
+    private boolean startHttp(ChannelHandlerContext context, boolean http2) {
+        if (!context.channel().isOpen()
+                || (http2
+                        && !connection
+                                .port
+                                .endpoint
+                                .gate()
+                                .admitsHttp2(ClientConnection.addressOf(connection.channel)))) {
+            connection.abort();
+            return false;
+        }
         if (http2) context.pipeline().addLast(Http2Handler.create(connection));
         else Http1Handler.addTo(context.pipeline(), connection);
         context.pipeline().remove(this);
+        return true;
     }
 
     @Override
@@ -90,7 +97,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             }
             connection.onHandshake(secure.engine().getSession());
             boolean http2 = ApplicationProtocolNames.HTTP_2.equals(secure.applicationProtocol());
-            if (http2 && !connection.port.endpoint.gate().isStatusOnly()) startHttp(context, true);
+            if (http2) startHttp(context, true);
         }
     }
 

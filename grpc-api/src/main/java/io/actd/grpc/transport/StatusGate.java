@@ -1,21 +1,18 @@
 package io.actd.grpc.transport;
 
+import com.google.common.cache.CacheBuilder;
 import io.actd.grpc.config.HttpHandler;
-import io.actd.requests.GrpcStatus;
 import io.actd.requests.RpcMethod;
-import io.actd.statemachine.operation.Operation.Priority;
+import io.actd.requests.scheduler.Client;
 import io.actd.statemachine.operation.Operation.ServedBy;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Restricts the client ports of a member that has started without a quorum. An operator can then ask it for the status of the cluster,
@@ -28,20 +25,22 @@ import org.jspecify.annotations.Nullable;
  *   <li>The console and {@code actdctl} use HTTP/1.1, which TLS prefers meanwhile.
  * </ul>
  *
- * <p>A degraded member restricts its ports too (ADR 26). It also serves the health checks, the metrics and the Status call, and responds
- * to other HTTP/1.1 requests with an error.
+ * <p>A client of grpc-java connects again at once when a member sends it away. That one connection is closed in the
+ * same way, so that the client uses the other members for a while (ADR 26).
  */
 public final class StatusGate {
     private static final ApplicationProtocolConfig HTTP_1_FIRST =
             ListenEndpoint.alpn(ApplicationProtocolNames.HTTP_1_1, ApplicationProtocolNames.HTTP_2);
 
-    private static final Pattern MONITORING_PATHS = Pattern.compile("/metrics|/version|/health|/(livez|readyz)(/.*)?");
-
     private final Set<String> statusPaths = new HashSet<>();
-    private final Set<String> degradedPaths = new HashSet<>();
+    /** How many of the next HTTP/2 connections from each address are rejected. */
+    private final Map<Client, Integer> reconnections = CacheBuilder.newBuilder()
+            .expireAfterWrite(Duration.ofSeconds(2))
+            .<Client, Integer>build()
+            .asMap();
+
     private final List<HttpHandler> handlers;
     private volatile boolean statusOnly;
-    private volatile @Nullable GrpcStatus degraded;
 
     /** Creates a gate that restricts nothing until {@link #setStatusOnly} is called. */
     public StatusGate(List<RpcMethod<?>> methods, Map<String, RpcMethod<?>> jsonRoutes, List<HttpHandler> handlers) {
@@ -57,7 +56,6 @@ public final class StatusGate {
 
     private void add(String path, RpcMethod<?> method) {
         if (method.defaultPolicy().servedBy() == ServedBy.ALL_WITHOUT_QUORUM) statusPaths.add(path);
-        if (method.defaultPolicy().priority() == Priority.STATUS) degradedPaths.add(path);
     }
 
     /** Starts or ends the restriction. */
@@ -65,43 +63,33 @@ public final class StatusGate {
         statusOnly = restricted;
     }
 
-    /** Sets the error with which a degraded member rejects requests; null ends that restriction. */
-    public void setDegraded(@Nullable GrpcStatus error) {
-        degraded = error;
+    /** Rejects one HTTP/2 connection from this address, if it comes soon. */
+    void rejectReconnection(Client address) {
+        reconnections.merge(address, 1, Integer::sum);
     }
 
-    boolean isStatusOnly() {
-        return statusOnly || degraded != null;
+    /** Decides about a new HTTP/2 connection. */
+    boolean admitsHttp2(Client address) {
+        return !statusOnly
+                && reconnections.computeIfPresent(address, (same, count) -> count > 0 ? count - 1 : null) == null;
     }
 
     /** Returns the protocols that a TLS handshake should offer now. */
     public ApplicationProtocolConfig alpn() {
-        return isStatusOnly() ? HTTP_1_FIRST : ListenEndpoint.ALPN;
+        return statusOnly ? HTTP_1_FIRST : ListenEndpoint.ALPN;
     }
 
     boolean admits(RequestHead request) {
         return !statusOnly || isStatus(request.path(), Objects.requireNonNullElse(request.field("accept"), ""));
     }
 
-    /** Returns the error of a degraded member for this HTTP/1.1 request, or null if the request is served. */
-    public @Nullable GrpcStatus rejection(HttpRequest request) {
-        var error = degraded;
-        if (error == null) return null;
-        var path = request.getUri().path();
-        var accept = request.getHeader("accept").map(HttpHeader::value).orElse("");
-        return isStatus(path, accept) || MONITORING_PATHS.matcher(path).matches() ? null : error;
-    }
-
     private boolean isStatus(String path, String accept) {
-        return isStatusMethod(path) || handlers.stream().anyMatch(handler -> handler.servesWithoutQuorum(path, accept));
+        return statusPaths.contains(path)
+                || handlers.stream().anyMatch(handler -> handler.servesWithoutQuorum(path, accept));
     }
 
     /** Returns whether the gRPC method with this path is served over HTTP/1.1 now. */
     public boolean servesGrpcOverHttp1(String path) {
-        return isStatusOnly() && isStatusMethod(path);
-    }
-
-    private boolean isStatusMethod(String path) {
-        return statusPaths.contains(path) || (!statusOnly && degradedPaths.contains(path));
+        return statusOnly && statusPaths.contains(path);
     }
 }

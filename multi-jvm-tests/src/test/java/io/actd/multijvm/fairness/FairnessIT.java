@@ -54,7 +54,7 @@ class FairnessIT {
 
     @BeforeAll
     static void start() {
-        cluster = Members.start(SERVERS, 3, "--election-timeout=10000", Members.KEEP_SLOW_MEMBERS);
+        cluster = Members.start(SERVERS, 3, "--election-timeout=10000");
         fill("listed/", 5000);
     }
 

@@ -7,7 +7,6 @@ import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.client.WatchStreamClient;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
-import io.actd.multijvm.server.Members;
 import io.actd.protocol.api.WatchCreateRequest;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -29,9 +28,8 @@ class WatchersIT {
     // track record W12
     @Test
     void thousandOfTenThousandWatchersStall_allSeeEveryEventOnce() {
-        var connections = cluster.start(3, Members.KEEP_SLOW_MEMBERS).members().stream()
-                .map(ClusterMember::connect)
-                .toList();
+        var connections =
+                cluster.start(3).members().stream().map(ClusterMember::connect).toList();
         try (var stalledConnection = cluster.follower().connect()) {
             var reading = IntStream.range(STREAMS / 10, STREAMS)
                     .mapToObj(i -> watch(connections.get(i % 3), i))

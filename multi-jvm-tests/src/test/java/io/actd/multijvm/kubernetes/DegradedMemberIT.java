@@ -110,7 +110,7 @@ class DegradedMemberIT {
                 PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("load")).build();
         Await.pollSlowly("the member is degraded", () -> {
             for (int i = 0; i < 10; i++) healthy.tryCall(KVGrpc.getPutMethod(), put);
-            return slow.log().find(line -> line.contains("this member sends its clients"));
+            return slow.log().find(line -> line.contains("this member refuses calls"));
         });
     }
 

@@ -11,9 +11,6 @@ import java.util.stream.Collectors;
 
 /** The member processes of one cluster. {@link Servers} kills them at the end of the test. */
 public class Members<M extends ServerProcess> {
-    /** A flag for tests that need the same leader and connections even if the machine slows one member down. etcd gets one without effect. */
-    public static final String KEEP_SLOW_MEMBERS =
-            ServerUnderTest.underTest() == ServerUnderTest.ETCD ? "--logger=zap" : "--avoid-slow-members=false";
 
     private static final int TRIES = 3;
 

@@ -1,7 +1,6 @@
 package io.actd.node.server;
 
 import io.actd.actors.api.ServiceStatus;
-import io.actd.actors.api.ServiceStatus.Degradation;
 import io.actd.actors.api.ServiceStatus.Phase;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PekkoCluster;
@@ -247,10 +246,6 @@ final class Listeners {
 
     List<String> clientUrls() {
         return List.copyOf(clientUrls);
-    }
-
-    void setDegradation(ApiServer api, @Nullable Degradation degradation) {
-        api.setDegradation(degradation, clientPorts);
     }
 
     /** Completes when the client ports are closed and their calls have finished. */

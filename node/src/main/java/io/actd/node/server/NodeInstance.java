@@ -4,7 +4,6 @@ import io.actd.actors.Member;
 import io.actd.actors.api.Ask;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.ServiceStatus;
-import io.actd.actors.api.ServiceStatus.Degradation;
 import io.actd.actors.bootstrap.StartDriver;
 import io.actd.actors.bootstrap.StartFlags;
 import io.actd.actors.bootstrap.StartMode;
@@ -195,11 +194,6 @@ final class NodeInstance {
         extensions.serving(member());
         listeners.openClients(Objects.requireNonNull(opened).clients());
         return listeners.clientUrls();
-    }
-
-    /** Sends the clients to the other members, or with null lets them return. */
-    void setDegradation(@Nullable Degradation degradation) {
-        listeners.setDegradation(Objects.requireNonNull(opened).clients(), degradation);
     }
 
     OpenedMember member() {

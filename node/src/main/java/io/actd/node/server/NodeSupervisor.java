@@ -2,8 +2,6 @@ package io.actd.node.server;
 
 import com.google.common.util.concurrent.Futures;
 import io.actd.actors.Member;
-import io.actd.actors.api.ServiceStatus;
-import io.actd.actors.api.ServiceStatus.Degradation;
 import io.actd.actors.api.ServiceStatus.Phase;
 import io.actd.actors.bootstrap.StartMode;
 import io.actd.actors.bootstrap.StartRejectedException;
@@ -113,7 +111,7 @@ public final class NodeSupervisor {
         private final Future<?> launch;
         private List<String> clientUrls = List.of();
         private @Nullable Phase phase;
-        private @Nullable Degradation degradation;
+
         private boolean hasExited;
 
         Run(ActorContext<Command> context, TimerScheduler<Command> timers, ActorRef<Event> events) {
@@ -150,7 +148,8 @@ public final class NodeSupervisor {
                     case CheckLeader check -> {
                         if (!instance.checkLeader()) timers.cancel(check);
                     }
-                    case Reported(Member.StatusChanged(var status)) -> onStatus(status, instance);
+                    case Reported(Member.StatusChanged(var status))
+                    when status.phase() != phase -> onPhase(status.phase(), instance);
                     default -> {}
                 }
             } catch (Throwable e) {
@@ -159,13 +158,6 @@ public final class NodeSupervisor {
                     return end(NodeExit.FAILED, e instanceof IOException ? StartupException.because(e) : e);
             }
             return this;
-        }
-
-        private void onStatus(ServiceStatus status, NodeInstance instance) throws StartupException, IOException {
-            if (status.phase() != phase) onPhase(status.phase(), instance);
-            if (Objects.equals(status.degradation(), degradation)) return;
-            degradation = status.degradation();
-            instance.setDegradation(degradation);
         }
 
         private void onPhase(Phase next, NodeInstance instance) throws StartupException, IOException {

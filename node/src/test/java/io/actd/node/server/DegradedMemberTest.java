@@ -1,8 +1,6 @@
 package io.actd.node.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,15 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.actd.node.config.NodeConfig;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.health.HealthCheckRequest;
-import io.actd.protocol.health.HealthCheckResponse;
-import io.actd.protocol.health.HealthGrpc;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
-import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -45,14 +40,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients leave a member that is much slower than the others, and return when it keeps up (docs/operations/slow-members.md). */
+/** A member whose store does not keep up serves what it can, and reports its problem (docs/operations/slow-members.md). */
 @Tag("slow")
 @Timeout(300)
 class DegradedMemberTest {
     private static final String APPLIER = "actor-applier";
     private static final String FLUSH = "backend-before-flush";
     private static final String KEY = "{\"key\":\"aw==\"}";
-    private static final String BEHIND = "its store is far behind";
+    private static final String BEHIND = EtcdError.MEMBER_BEHIND.text();
 
     private record Running(Node node, Failpoints failpoints, String url) {}
 
@@ -74,50 +69,45 @@ class DegradedMemberTest {
     }
 
     @Test
-    void laggingFollower_sendsItsClientsAwayAndTakesThemBackRepeatedly() throws Exception {
+    void stalledFollower_refusesOnlyWhatItCannotServeAndRecoversRepeatedly() throws Exception {
         start(true);
         var slow = members.get(1);
-        var channel = connect(slow);
-        var health = HealthGrpc.newBlockingStub(channel);
-        var check = HealthCheckRequest.getDefaultInstance();
-        for (int round = 0; round < 2; round++) {
-            var statuses = health.withWaitForReady().watch(check);
-            assertEquals(
-                    HealthCheckResponse.ServingStatus.SERVING, statuses.next().getStatus());
-            var watch = http.send(
-                    request(slow, "/v3/watch", "{\"create_request\":" + KEY + "}"),
-                    HttpResponse.BodyHandlers.ofInputStream());
+        var kv = KVGrpc.newBlockingStub(connect(slow));
+        var get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k"));
+        send(slow, "/v3/lease/grant", "{\"TTL\":600,\"ID\":1}");
 
+        for (int round = 0; round < 2; round++) {
             var repair = hang(slow, APPLIER);
-            awaitStatus(slow, "/v3/unknown", 503);
-            assertContains(BEHIND, assertUnavailable(statuses::next));
-            assertContains(BEHIND, new String(watch.body().readAllBytes(), UTF_8));
-            assertUnavailable(() -> health.check(check));
-            assertNotEquals(ConnectivityState.READY, channel.getState(false));
-            assertServesOnlyItsStatus(slow);
+            awaitRefusals(slow);
+
+            assertContains(BEHIND, assertUnavailable(() -> kv.range(get.build())));
+            assertTrue(kv.range(get.clone().setSerializable(true).build()).hasHeader());
+            assertResponse(200, "600", send(slow, "/v3/lease/keepalive", "{\"ID\":1}"));
+            assertReportsItsProblem(slow);
 
             repair.run();
-            awaitStatus(slow, "/v3/unknown", 404);
-            assertResponse(200, "ok", send(slow, "/readyz", ""));
-            assertResponse(200, "revision", send(slow, "/v3/kv/put", KEY));
+            awaitStatus(slow, "/readyz", 200);
+            assertEquals(1, kv.range(get.build()).getCount());
         }
         assertResponse(200, "was no longer degraded", diagnose(slow));
     }
 
-    private void assertServesOnlyItsStatus(Running slow) {
-        assertResponse(503, BEHIND, send(slow, "/v3/kv/put", KEY));
-        for (var path : List.of("/readyz", "/readyz/non_learner", "/health"))
-            assertResponse(503, BEHIND, send(slow, path, ""));
+    private void awaitRefusals(Running slow) {
+        awaitWhileWriting("the member refuses calls", () -> slow.node.member().serviceError() != null);
+    }
+
+    private void assertReportsItsProblem(Running slow) {
+        for (var path : List.of("/readyz", "/health")) assertResponse(503, BEHIND, send(slow, path, ""));
         for (var path : List.of("/livez", "/health?serializable=true", "/version"))
             assertResponse(200, "", send(slow, path, ""));
         assertResponse(200, "\nactd_out_of_service 1", send(slow, "/metrics", ""));
         assertResponse(200, BEHIND, send(slow, "/v3/maintenance/status", "{}"));
         assertResponse(200, "degraded-member", diagnose(slow));
-        assertResponse(200, "sent its clients to the other members", diagnose(slow));
+        assertResponse(200, "became degraded", diagnose(slow));
     }
 
     @Test
-    void lockWaiter_isSentAwayAndKeepsItsKey() throws Exception {
+    void lockWaiter_keepsItsPlaceWhileTheStoreStalls() throws Exception {
         start(true);
         var leader = members.get(0);
         var slow = members.get(1);
@@ -131,11 +121,11 @@ class DegradedMemberTest {
                 "two keys", () -> send(slow, "/v3/kv/range", queue).body().contains("\"count\":\"2\""));
 
         var repair = hang(slow, APPLIER);
-        awaitWhileWriting("the end of the call", waiter::isDone);
-        assertResponse(503, BEHIND, waiter.join());
+        awaitRefusals(slow);
+        send(leader, "/v3/lease/revoke", "{\"ID\":1}");
         repair.run();
-        awaitStatus(slow, "/v3/unknown", 404);
-        assertResponse(200, "\"count\":\"2\"", send(slow, "/v3/kv/range", queue));
+
+        assertResponse(200, "key", waiter.join());
     }
 
     @Test
@@ -152,14 +142,13 @@ class DegradedMemberTest {
     }
 
     @Test
-    void secondSlowMember_bringsTheClientsBack() throws Exception {
+    void twoStalledMembers_bothSendTheirClientsToTheThird() throws Exception {
         start(true);
-        hang(members.get(1), APPLIER);
-        awaitStatus(members.get(1), "/v3/unknown", 503);
-        hang(members.get(2), APPLIER);
-        awaitStatus(members.get(1), "/v3/unknown", 404);
-        assertKeepsItsClients(members.get(2));
-        assertKeepsItsClients(members.get(1));
+
+        members.subList(1, 3).forEach(member -> hang(member, APPLIER));
+
+        members.subList(1, 3).forEach(this::awaitRefusals);
+        assertResponse(200, "ok", send(members.getFirst(), "/readyz", ""));
     }
 
     @Test
@@ -170,21 +159,21 @@ class DegradedMemberTest {
     }
 
     @Test
-    void storeHangsWhileAnotherMemberIsDown_isNotAliveAndSendsItsClientsAway() throws Exception {
+    void storeHangsWhileAnotherMemberIsDown_isNotAliveButStillServes() throws Exception {
         start(true);
         members.get(2).node.stop();
         hang(members.get(1), FLUSH);
         awaitStatus(members.get(1), "/livez", 503);
-        awaitStatus(members.get(1), "/v3/unknown", 503);
+        assertResponse(200, "revision", send(members.get(1), "/v3/kv/put", KEY));
     }
 
     private void assertKeepsItsClients(Running slow) {
         var member = slow.node.member();
         awaitWhileWriting("a lag of ten election timeouts", () -> {
             var report = member.connections().healthOf(member.memberId());
-            return report != null && report.getStoreMillis() > 5000;
+            return report.measured().getStoreMillis() > 5000;
         });
-        assertNull(member.serviceStatus().degradation());
+        assertNull(member.serviceStatus().fitness().whyNotReady());
         var read = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("absent"))
                 .setSerializable(true);
@@ -233,6 +222,7 @@ class DegradedMemberTest {
         var channel = NettyChannelBuilder.forAddress(
                         "127.0.0.1", URI.create(member.url).getPort())
                 .usePlaintext()
+                .userAgent("actd-test")
                 .build();
         cleanups.add(channel::shutdownNow);
         return channel;

@@ -1,6 +1,8 @@
 package io.actd.persistence.environment;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -36,8 +38,20 @@ public interface Clock {
         var unused = Uninterruptibles.awaitUninterruptibly(latch, timeout);
     }
 
+    /** Returns the CPU time that this process has used, in nanoseconds. It is constant if it is unknown. */
+    default long processCpuNanos() {
+        return 0;
+    }
+
     static Clock system() {
         return new Clock() {
+            @Override
+            public long processCpuNanos() {
+                return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+                        ? system.getProcessCpuTime()
+                        : 0;
+            }
+
             @Override
             public long nanoTime() {
                 return System.nanoTime();

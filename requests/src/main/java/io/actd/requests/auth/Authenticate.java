@@ -57,7 +57,7 @@ public record Authenticate(AuthenticateRequest request, int attempt) implements 
         return call.executeAs(AuthInfo.ANONYMOUS, new TokenAdd(login.build(), checked.revision()), Message.class)
                 .exceptionallyCompose(failure -> {
                     var error = RpcException.of(failure);
-                    boolean changed = error.is(EtcdError.AUTH_OLD_REVISION) || error.is(EtcdError.LEADER_CHANGED);
+                    boolean changed = error.is(EtcdError.AUTH_OLD_REVISION);
                     return changed && attempt < MAX_ATTEMPTS ? again(call) : CompletableFuture.failedFuture(error);
                 });
     }

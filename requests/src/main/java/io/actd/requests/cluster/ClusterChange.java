@@ -21,6 +21,7 @@ import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.extension.TransferLeadershipRequest;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
+import io.actd.statemachine.operation.Operation.Consistency;
 import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.RootOperation;
 import java.util.concurrent.CompletionStage;
@@ -105,7 +106,8 @@ public interface ClusterChange extends Procedure, RootOperation {
         @Override
         public Policy policy() {
             return Policy.write(
-                    Priority.ADMIN, AuditKind.ADMIN, Feature.EXTENSIONS, BlockedBy.NONE, Idempotence.IDEMPOTENT);
+                            Priority.ADMIN, AuditKind.ADMIN, Feature.EXTENSIONS, BlockedBy.NONE, Idempotence.IDEMPOTENT)
+                    .with(Consistency.LEADER);
         }
 
         @Override
@@ -118,6 +120,10 @@ public interface ClusterChange extends Procedure, RootOperation {
 
     /** Only the leader serves it (spec MT-12). */
     record MoveLeader(MoveLeaderRequest request) implements ClusterChange {
+        @Override
+        public Policy policy() {
+            return ClusterChange.super.policy().with(Consistency.LEADER);
+        }
 
         @Override
         public CompletionStage<Message> execute(Call call) {

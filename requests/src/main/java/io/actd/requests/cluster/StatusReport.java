@@ -1,5 +1,6 @@
 package io.actd.requests.cluster;
 
+import io.actd.actors.api.Problem;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.RequestId;
@@ -48,8 +49,8 @@ public record StatusReport(StatusRequest request, boolean asksForRequestIds) imp
         if (!raft.hasLeader()) response.addErrors(EtcdError.NO_LEADER.text());
         var error = call.member().serviceError();
         if (error != null) response.addErrors(error.text());
-        var degradation = call.member().serviceStatus().degradation();
-        if (degradation != null) response.addErrors(degradation.message());
+        var slowness = call.member().serviceStatus().fitness().find(Problem::isSlowness);
+        if (slowness != null) response.addErrors("actd: this member is degraded, because " + slowness.text());
         for (var alarm : state.alarms().active(AlarmType.NONE)) {
             long id = alarm.getMemberID();
             response.addErrors(

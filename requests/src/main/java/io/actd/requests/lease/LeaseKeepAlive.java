@@ -11,6 +11,7 @@ import io.actd.requests.Call;
 import io.actd.requests.Procedure;
 import io.actd.requests.ResponseBody;
 import io.actd.statemachine.lease.LeaseTable;
+import io.actd.statemachine.operation.Operation.Consistency;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
@@ -31,7 +32,8 @@ public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure
 
     @Override
     public Policy policy() {
-        return Policy.write(Priority.LEASE, AuditKind.LEASE, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
+        return Policy.write(Priority.LEASE, AuditKind.LEASE, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT)
+                .with(Consistency.LEADER);
     }
 
     @Override

@@ -30,8 +30,7 @@ public interface LeaseQuery extends Procedure, UserOperation {
     record TimeToLive(LeaseTimeToLiveRequest request) implements LeaseQuery {
         @Override
         public Policy policy() {
-            var policy = LeaseQuery.super.policy();
-            return request.getKeys() ? policy.with(Consistency.LINEARIZABLE) : policy;
+            return LeaseQuery.super.policy().with(request.getKeys() ? Consistency.LINEARIZABLE : Consistency.LEADER);
         }
 
         @Override

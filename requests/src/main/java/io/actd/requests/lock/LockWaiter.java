@@ -190,9 +190,7 @@ final class LockWaiter {
         abandoned = true;
         memory.close();
         if (predecessorWatch != null) predecessorWatch.close();
-        // The client of a degraded member retries elsewhere, and may hold the lock through this key before a deletion
-        // from here arrives.
-        if (call.member().serviceStatus().degradation() == null) deleteKey(entry);
+        deleteKey(entry);
     }
 
     /** If the user no longer has the permission, the key expires with its lease. */

@@ -61,7 +61,7 @@ public interface Operation {
                     priority, audit, feature, blockedBy, idempotence, Consistency.SERIALIZABLE, ServedBy.VOTERS);
         }
 
-        /** Returns a copy with this consistency, for a write that first reads the state. */
+        /** Returns a copy with this consistency. */
         public Policy with(Consistency other) {
             return new Policy(priority, audit, feature, blockedBy, idempotence, other, servedBy);
         }
@@ -120,10 +120,17 @@ public interface Operation {
     enum Consistency {
         /** Any applied state will do (spec RG-2). */
         SERIALIZABLE,
+        /** The leader serves the request, so this member's state does not matter. */
+        LEADER,
         /** Everything that was committed before the request must be applied (spec RG-1). */
         LINEARIZABLE,
         /** Linearizable, for a request that etcd sends through its log: it has the errors of a write (spec LM-1). */
         REPLICATED;
+
+        /** Returns whether the member must learn the leader's commit index, and apply it. */
+        public boolean needsReadIndex() {
+            return this == LINEARIZABLE || this == REPLICATED;
+        }
 
         /** Returns the consistency that the {@code serializable} field of a request asks for. */
         public static Consistency of(boolean serializable) {

@@ -109,7 +109,15 @@ public abstract class RequestFuzzTarget extends FuzzTarget {
                 new PutMetadata((flags & WITH_TTL) == 0 ? null : "60", (flags & SEQUENTIAL) == 0 ? null : "true");
         var member = Caller.MEMBER;
         var caller = new Caller(
-                member.origin(), member.credentials(), false, null, null, null, member.deadlineNanos(), metadata);
+                member.origin(),
+                member.credentials(),
+                member.type(),
+                false,
+                null,
+                null,
+                null,
+                member.deadlineNanos(),
+                metadata);
         return new Request(method.operation().apply(decode(method, bytes), caller), flags);
     }
 

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
-import io.actd.actors.api.ServiceStatus.Degradation;
+import io.actd.actors.api.Problem;
 import io.actd.actors.member.StorageSettings;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
@@ -83,6 +83,7 @@ class PartialFailuresTest {
         if (cause == ExitCause.POWER_LOST)
             assertFalse(cluster.runUntil(0.7, cluster::hasLeader), "silence gets the election timeout");
         clients.assertWaitAtMost(limitMillis, 3);
+        assertEquals(0, clients.refusals);
         assertEquals(1, elections());
     }
 
@@ -147,27 +148,57 @@ class PartialFailuresTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, leader, 1", "5, leader, 1", "3, follower, 0", "3, followers, 0", "3, all, 0", "5, all, 0"})
-    void writesExceedTheBandwidth_leadershipMovesOnlyToWiderLinks(int voters, String whose, int handovers) {
-        start(voters);
-        var narrow =
-                switch (whose) {
-                    case "leader" -> List.of(cluster.leader());
-                    case "follower" -> cluster.followers().subList(0, 1);
-                    case "followers" -> cluster.followers();
-                    default -> cluster.hosts;
-                };
-        cluster.network.addFaults(NetworkFaults.bandwidth(MEGABIT_BYTES), link -> narrow.stream()
-                .anyMatch(host -> link.from() == host.address() || link.to() == host.address()));
-        var put =
-                PUT.toBuilder().setValue(ByteString.copyFrom(new byte[20_000])).build();
-        var clients = new TimedClients(
-                cluster,
-                cluster.followers().subList(1, 2),
-                Collections.nCopies(8, put).toArray(Message[]::new));
-        assertEquals(handovers > 0, cluster.runUntil(handovers > 0 ? 20 : 25, () -> elections() > 0));
-        clients.assertWaitAtMost(6_000, 3);
-        assertEquals(handovers, elections());
+    @ValueSource(booleans = {true, false})
+    void memberIsCutOff_itsClientsMoveWithinTwoElectionTimeouts(boolean leads) {
+        start(3);
+        var ill = leads ? cluster.leader() : cluster.followers().getFirst();
+        cluster.call(LeaseGrantRequest.newBuilder().setID(7).setTTL(4).build());
+        var keepAlive = LeaseKeepAliveRequest.newBuilder().setID(7).build();
+        var readers = new TimedClients(cluster, cluster.hosts, GET, keepAlive);
+        var localReader = new TimedClients(
+                cluster, List.of(ill), GET.toBuilder().setSerializable(true).build());
+        cluster.runFor(3);
+
+        for (var other : allBut(List.of(ill))) {
+            cluster.network.disconnect(new Link(ill.address(), other.address()));
+            cluster.network.disconnect(new Link(other.address(), ill.address()));
+        }
+        assertTrue(cluster.runUntil(
+                1.3, () -> !Objects.requireNonNull(ill.api()).status().hasLeader()));
+        var writers = new TimedClients(cluster, cluster.hosts, PUT);
+
+        readers.assertWaitAtMost(2_000, 1);
+        writers.assertWaitAtMost(USUAL_MILLIS, 8);
+        localReader.assertWaitAtMost(USUAL_MILLIS, 1);
+        assertEquals(0, localReader.refusals);
+        var renewed = cluster.callOnce(cluster.leader(), RpcRequest.of(keepAlive));
+        assertEquals(4, ((LeaseKeepAliveResponse) renewed).getTTL());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CPU", "WAL", "FLUSH_HANGS", "LINKS"})
+    void slowFollower_servesItsOwnClients(Slowness slowness) {
+        start(3);
+        var slow = cluster.followers().subList(0, 1);
+        var clients = clientsOf(slow);
+
+        inject(slowness, slow);
+
+        clients.assertWaitAtMost(3_000, 20);
+        assertEquals(0, clients.refusals);
+    }
+
+    @Test
+    void applierHangs_readsAndLaterWritesMove() {
+        start(3);
+        var ill = cluster.followers().subList(0, 1);
+        var readers = new TimedClients(cluster, ill, GET);
+        clientsOf(allBut(ill));
+
+        inject(Slowness.APPLY_HANGS, ill);
+
+        readers.assertWaitAtMost(3_000, 4);
+        clientsOf(ill).assertWaitAtMost(USUAL_MILLIS, 8);
     }
 
     @Test
@@ -218,7 +249,7 @@ class PartialFailuresTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = "APPLY_HANGS", mode = EnumSource.Mode.EXCLUDE) // such followers refuse calls
     void slowMajorityOfFollowers_nothingMoves(Slowness slowness) {
         start(3);
         assertNothingMoves(slowness, cluster.followers(), 15);
@@ -243,7 +274,7 @@ class PartialFailuresTest {
         inject(slowness, slow);
         assertFalse(
                 cluster.runUntil(seconds, () -> cluster.hosts.stream().anyMatch(host -> degradation(host) != null)),
-                "clients were sent away");
+                "a member is not ready");
         assertEquals(0, elections());
     }
 
@@ -255,7 +286,8 @@ class PartialFailuresTest {
         var heal = inject(Slowness.FLUSH_HANGS, List.of(leader));
         cluster.await("the member is not live", 12, () -> Objects.requireNonNull(leader.api())
                 .serviceStatus()
-                .hung());
+                .fitness()
+                .has(Problem.HUNG));
         heal.run();
         cluster.await("its clients may return", 8, () -> degradation(leader) == null);
     }
@@ -291,18 +323,16 @@ class PartialFailuresTest {
     }
 
     @Test
-    void slownessFollowsTheLeadership_handoversBackOff() {
+    void manySlowLeadersInARow_eachHandsOverAfterFiveElectionTimeouts() {
         start(3);
-        for (int minimumSeconds : List.of(1, 5, 10, 20, 40)) {
+        for (int i = 0; i < 8; i++) {
             var leader = cluster.leader();
             var heal = inject(Slowness.CPU, List.of(leader));
-            assertFalse(
-                    cluster.runUntil(minimumSeconds - 0.7, () -> !leader.isLeader()),
-                    "it leads for " + minimumSeconds + " s");
+            if (i > 0) assertFalse(cluster.runUntil(4.3, () -> !leader.isLeader()), "it leads for a while");
             cluster.await("it hands over", 8, () -> !leader.isLeader());
             heal.run();
         }
-        assertEquals(5, elections());
+        assertEquals(8, elections());
     }
 
     @ParameterizedTest
@@ -413,7 +443,7 @@ class PartialFailuresTest {
         return cluster.term() - firstTerm;
     }
 
-    private static @Nullable Degradation degradation(Host host) {
-        return Objects.requireNonNull(host.api()).serviceStatus().degradation();
+    private static @Nullable Problem degradation(Host host) {
+        return Objects.requireNonNull(host.api()).serviceStatus().fitness().whyNotReady();
     }
 }

@@ -4,17 +4,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import io.actd.protocol.EtcdError;
+import io.actd.requests.RpcException;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.RpcRequest;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
-/** Clients that each repeat one request on one host, one call at a time, and measure in virtual time how long they wait. */
+/**
+ * Clients that each repeat one request on one host, one call at a time, and measure in virtual time how long they
+ * wait. They take a refused call to the next host.
+ */
 final class TimedClients {
     private static final long MAX_PAUSE_NANOS = 200_000_000L;
 
     final List<Throwable> failures = new ArrayList<>();
+
+    int refusals;
 
     private final OperatedCluster cluster;
     private final VirtualProcess process;
@@ -27,18 +35,27 @@ final class TimedClients {
         this.cluster = cluster;
         this.process = new VirtualProcess("clients", cluster.queue, 1);
         for (var host : hosts) {
-            for (var request : requests) call(host, RpcRequest.of(request));
+            for (var request : requests) call(host, RpcRequest.of(request).withFailover());
         }
     }
 
     private void call(Host host, RpcRequest request) {
         Long start = process.nanoTime();
         startNanos.add(start);
-        OperatedCluster.send(host, request).whenComplete((response, failure) -> {
+        send(host, request).whenComplete((response, failure) -> {
             startNanos.remove(start);
             longestNanos = Math.max(longestNanos, process.nanoTime() - start);
             if (failure != null) failures.add(failure);
             process.after(cluster.random.nextLong(MAX_PAUSE_NANOS), "think", () -> call(host, request));
+        });
+    }
+
+    private CompletableFuture<Message> send(Host host, RpcRequest request) {
+        return OperatedCluster.send(host, request).exceptionallyCompose(failure -> {
+            if (!EtcdError.isRefusal(RpcException.of(failure).status().message()))
+                return CompletableFuture.failedFuture(failure);
+            refusals++;
+            return send(cluster.hosts.get((cluster.hosts.indexOf(host) + 1) % cluster.hosts.size()), request);
         });
     }
 

@@ -1,7 +1,7 @@
 package io.actd.simulation.check;
 
 import io.actd.actors.api.MemberEvent;
-import io.actd.actors.api.ServiceStatus.StoreFault;
+import io.actd.actors.api.Problem;
 import io.actd.simulation.cluster.Host;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -40,7 +40,7 @@ public final class RepairChecker {
     public void afterStep() {
         for (var host : hosts) {
             var api = host.openedApi();
-            if (api == null || api.serviceStatus().storeFault() != StoreFault.AWAITS_REPAIR) waiting.remove(host);
+            if (api == null || api.serviceStatus().storeFault() != Problem.AWAITS_REPAIR) waiting.remove(host);
             else if (waiting.add(host)) count(CoverageEvent.APPLIER_AWAITED_REPAIR);
             if (api != null && api.state().isCorrupt() && !host.disk().wasCorrupted() && !host.hasHadIoErrors())
                 onViolation.accept("STORE_KEPT " + host.name() + " has given up an intact store: "

@@ -11,6 +11,11 @@ public sealed interface CallResult {
         return this instanceof Failure(var status) && (status.message() + ": ").startsWith(error.text() + ": ");
     }
 
+    /** Returns whether the member has sent the client to another one, which promises that the call had no effect. */
+    default boolean isRefusal() {
+        return is(EtcdError.MEMBER_CUT_OFF) || is(EtcdError.MEMBER_BEHIND);
+    }
+
     /** The member executed the request. */
     record Success(Message response) implements CallResult {}
 

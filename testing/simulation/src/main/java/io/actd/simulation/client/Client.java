@@ -110,11 +110,22 @@ public abstract class Client {
         send(RpcRequest.of(request), then);
     }
 
-    /** Calls a random member, and records the call. */
+    /** Calls a random member, and records the call. Every second client takes a refused call to the next member. */
     final void send(RpcRequest request, Consumer<Call> then) {
-        call(context.randomHost(random), request, call -> {
+        send(
+                context.randomHost(random),
+                clientId % 2 == 0 ? request : request.withFailover(),
+                context.hosts().size(),
+                then);
+    }
+
+    private void send(Host host, RpcRequest request, int attempts, Consumer<Call> then) {
+        call(host, request, call -> {
             record(request.message(), call);
-            then.accept(call);
+            var hosts = context.hosts();
+            if (call.result().isRefusal() && attempts > 1)
+                send(hosts.get((hosts.indexOf(host) + 1) % hosts.size()), request, attempts - 1, then);
+            else then.accept(call);
         });
     }
 

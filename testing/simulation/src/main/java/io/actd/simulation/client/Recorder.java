@@ -95,7 +95,9 @@ public final class Recorder {
 
     /** Returns whether a member has reported a definite outcome of the call. */
     static boolean isKnown(CallResult result) {
-        return result != CallResult.NotSent.INSTANCE && !(outcome(result) instanceof Operation.Unknown);
+        return result != CallResult.NotSent.INSTANCE
+                && !result.isRefusal()
+                && !(outcome(result) instanceof Operation.Unknown);
     }
 
     private static Operation.Outcome outcome(CallResult result) {
@@ -106,6 +108,7 @@ public final class Recorder {
             case CallResult.Failure dropped when dropped.is(EtcdError.RESPONSE_DROPPED) -> new Operation.Unknown();
             case CallResult.Failure(var status) ->
                 NOT_EXECUTED.contains(status.code())
+                                || result.isRefusal()
                                 || result.is(EtcdError.TOO_MANY_REQUESTS)
                                 || result.is(EtcdError.UNDO_CONFLICT)
                         ? new Operation.Failure(status.message())

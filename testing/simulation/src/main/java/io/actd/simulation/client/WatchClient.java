@@ -4,6 +4,7 @@ import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
+import io.actd.requests.ClientType;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.util.List;
@@ -84,7 +85,7 @@ public final class WatchClient {
                 host, process, this::readNanos, this::onResponse, this::start, context.onViolation());
         connection = opened;
         watches = new OpenWatches();
-        opened.open();
+        opened.open(random.nextBoolean() ? ClientType.ACTD : ClientType.OTHER);
         for (var watch : watchStates) create(opened, watch);
         repeatRandomly(opened, PROGRESS_REQUEST_NANOS, "progress", () -> opened.send(PROGRESS_REQUEST));
         repeatRandomly(opened, CANCEL_NANOS, "cancel", () -> cancel(opened));

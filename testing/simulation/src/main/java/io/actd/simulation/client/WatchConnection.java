@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.requests.ClientType;
 import io.actd.requests.RpcException;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.VirtualProcess;
@@ -63,7 +64,7 @@ final class WatchConnection {
         this.onViolation = onViolation;
     }
 
-    void open() {
+    void open(ClientType type) {
         var server = host.server();
         if (server == null) {
             handleLoss();
@@ -76,7 +77,8 @@ final class WatchConnection {
         });
         var batches = Flow.<Message>create()
                 .batch(BUFFERED_RESPONSES, first -> Stream.<Message>builder().add(first), Stream.Builder::add);
-        server.watch(source, batches.mapAsync(1, this::read), closed, failure -> onFailure(server.process(), failure));
+        server.watch(
+                type, source, batches.mapAsync(1, this::read), closed, failure -> onFailure(server.process(), failure));
     }
 
     boolean isClosed() {
@@ -96,14 +98,16 @@ final class WatchConnection {
         return done;
     }
 
-    /** A voter may fail a stream only if it is about to exit, cannot read its disk, or has found damage on it. */
+    /** A voter may fail a stream only if it is about to exit, cannot serve it, or has a faulty disk. */
     private void onFailure(VirtualProcess serving, Throwable error) {
         onServerExit();
         boolean learner = error instanceof RpcException rejected && rejected.is(EtcdError.NOT_SUPPORTED_FOR_LEARNER);
         boolean damaged = error instanceof RpcException failed
                 && failed.is(EtcdError.STORE_CORRUPT)
                 && host.disk().wasCorrupted();
-        if (learner || damaged || host.mayHaveFailedOnDisk(error.toString())) return;
+        boolean refused = error instanceof RpcException sentAway
+                && (sentAway.is(EtcdError.MEMBER_CUT_OFF) || sentAway.is(EtcdError.MEMBER_BEHIND));
+        if (learner || damaged || refused || host.mayHaveFailedOnDisk(error.toString())) return;
         client.after(MAX_EXIT_DELAY_NANOS, "stopped?", () -> {
             if (serving.isAlive() && !serving.isPaused())
                 onViolation.accept(

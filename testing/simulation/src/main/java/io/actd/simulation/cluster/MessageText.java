@@ -19,7 +19,7 @@ final class MessageText {
                     case PeerMessage.SnapshotAck ack ->
                         mix(102, ack.body().getNextSeq(), ack.body().getComplete() ? 1 : 0);
                     case PeerMessage.Alive alive -> 103;
-                    case PeerMessage.Probe probe -> 122;
+
                     case PeerMessage.Leaving leaving -> 106;
                     case PeerMessage.Query query -> 110;
                     case PeerMessage.QueryResponse response ->
@@ -90,7 +90,7 @@ final class MessageText {
                         "SnapshotAck #" + ack.body().getNextSeq() + (ack.body().getComplete() ? " complete" : "")
                                 + ack.body().getError();
                     case PeerMessage.Alive alive -> "Alive";
-                    case PeerMessage.Probe probe -> "Probe " + probe.paddingBytes();
+
                     case PeerMessage.Leaving leaving -> "Leaving";
                     case PeerMessage.Query query ->
                         "Query " + query.body().getClass().getSimpleName();

@@ -81,7 +81,7 @@ public final class NetworkFaultWindow {
                         .sum();
             case PeerMessage.RepeatedProposal repeated -> payloadBytes(new PeerMessage.Raft(repeated.proposal()));
             case PeerMessage.SnapshotChunk chunk -> chunk.bytes().size();
-            case PeerMessage.Probe probe -> probe.paddingBytes();
+
             case PeerMessage.RecordResponse response -> response.body().getSerializedSize();
             default -> 0;
         };

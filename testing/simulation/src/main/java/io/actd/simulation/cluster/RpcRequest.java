@@ -3,6 +3,7 @@ package io.actd.simulation.cluster;
 import com.google.protobuf.Message;
 import io.actd.node.flag.FlagValues;
 import io.actd.protocol.PutMetadata;
+import io.actd.requests.ClientType;
 import io.actd.requests.RpcMethod;
 import io.actd.statemachine.operation.AuthInfo;
 import java.util.Map;
@@ -20,7 +21,8 @@ public record RpcRequest(
         Message message,
         AuthInfo user,
         @Nullable String requestId,
-        PutMetadata putMetadata) {
+        PutMetadata putMetadata,
+        ClientType clientType) {
     private static final Map<Class<?>, RpcMethod<?>> METHODS = FlagValues.defaultMethods().all().stream()
             .collect(Collectors.toMap(
                     method -> method.prototype().getClass(), method -> method, (first, later) -> first));
@@ -32,21 +34,26 @@ public record RpcRequest(
 
     /** Returns a request with all permissions. */
     public static RpcRequest of(RpcMethod<?> method, Message message) {
-        return new RpcRequest(method, message, AuthInfo.MEMBER, null, PutMetadata.NONE);
+        return new RpcRequest(method, message, AuthInfo.MEMBER, null, PutMetadata.NONE, ClientType.OTHER);
     }
 
     /** Returns a copy with the permissions of this user. */
     public RpcRequest as(String name) {
-        return new RpcRequest(method, message, new AuthInfo(name, 0), requestId, putMetadata);
+        return new RpcRequest(method, message, new AuthInfo(name, 0), requestId, putMetadata, clientType);
     }
 
     /** Returns a copy with this request ID. */
     public RpcRequest withId(String id) {
-        return new RpcRequest(method, message, user, id, putMetadata);
+        return new RpcRequest(method, message, user, id, putMetadata, clientType);
     }
 
     /** Returns a copy that asks for a TTL or a sequential key. */
     public RpcRequest with(PutMetadata metadata) {
-        return new RpcRequest(method, message, user, requestId, metadata);
+        return new RpcRequest(method, message, user, requestId, metadata, clientType);
+    }
+
+    /** Returns a copy that a member refuses if it cannot serve it, because its client then tries another member. */
+    public RpcRequest withFailover() {
+        return new RpcRequest(method, message, user, requestId, putMetadata, ClientType.ACTD);
     }
 }

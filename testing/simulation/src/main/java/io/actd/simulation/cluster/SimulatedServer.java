@@ -3,9 +3,11 @@ package io.actd.simulation.cluster;
 import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
 import io.actd.grpc.config.ApiExtensions;
+import io.actd.protocol.PutMetadata;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.requests.AuthConfig;
 import io.actd.requests.Caller;
+import io.actd.requests.ClientType;
 import io.actd.requests.Passwords;
 import io.actd.requests.RequestMetrics;
 import io.actd.requests.RequestProcessor;
@@ -96,6 +98,7 @@ public final class SimulatedServer {
         var caller = new Caller(
                 origin(cancelled),
                 new Caller.Credentials.Trusted(request.user()),
+                request.clientType(),
                 false,
                 null,
                 null,
@@ -118,6 +121,7 @@ public final class SimulatedServer {
 
     /** Serves a Watch RPC with all permissions, as fast as {@code reader} pulls, until it fails or is cancelled. */
     public void watch(
+            ClientType type,
             Source<WatchRequest, NotUsed> requests,
             Flow<Message, ?, NotUsed> reader,
             CompletableFuture<Done> cancelled,
@@ -125,7 +129,16 @@ public final class SimulatedServer {
         stream(
                 RpcMethods.WATCH,
                 requests,
-                Caller.of(origin(cancelled), Caller.MEMBER.credentials()),
+                new Caller(
+                        origin(cancelled),
+                        Caller.MEMBER.credentials(),
+                        type,
+                        false,
+                        null,
+                        null,
+                        null,
+                        0,
+                        PutMetadata.NONE),
                 reader,
                 onFailure);
     }
@@ -134,7 +147,8 @@ public final class SimulatedServer {
         return new Caller.Origin(
                 null,
                 processor.memory().forConnection(),
-                new Caller.Lifetime(cancelled, cancelled, CompletableFuture.completedFuture(Done.getInstance())));
+                new Caller.Lifetime(
+                        cancelled, cancelled, CompletableFuture.completedFuture(Done.getInstance()), type -> {}));
     }
 
     /** Uses no materialized {@code CompletionStage}, because its dependent stages would run on the common pool. */

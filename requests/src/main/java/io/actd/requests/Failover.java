@@ -1,0 +1,211 @@
+package io.actd.requests;
+
+import com.google.common.base.Ticker;
+import com.google.common.cache.CacheBuilder;
+import io.actd.actors.api.Fitness;
+import io.actd.actors.api.Problem;
+import io.actd.actors.member.MemberApi;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
+import io.actd.statemachine.operation.Operation.AuditKind;
+import io.actd.statemachine.operation.Operation.Consistency;
+import io.actd.statemachine.operation.Operation.Priority;
+import io.actd.statemachine.operation.Operation.ServedBy;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the member's {@link Fitness} to each call (ADR 26). Thread-safe.
+ *
+ * <ol>
+ *   <li>A call that the member can serve is served, however slowly.
+ *   <li>Any other call is refused in the way that makes its client try another member, as long as it has had no effect.
+ *   <li>Without such a way or such a member, the call waits as it would in etcd, or fails if the store is unusable.
+ * </ol>
+ */
+final class Failover {
+    /** The only kind of error after which etcd's Go client repeats a write. The text must be exact. */
+    static final String NO_CONNECTION = "there is no connection available";
+
+    /** The Go client gives up after 100 attempts. With this pause they outlast the time that a call waits in etcd. */
+    static final Duration PAUSE = Duration.ofMillis(70);
+
+    /** A call that has come back this often, and for this long, has no other member to go to. */
+    private static final int MIN_ATTEMPTS = 10;
+
+    private static final long MIN_ATTEMPT_NANOS = 300_000_000;
+
+    /** The attempts of one call have the same deadline, apart from their time on the network. */
+    private static final long DEADLINE_PRECISION_NANOS = 200_000_000;
+
+    private static final int MAX_REMEMBERED_CALLS = 4096;
+
+    /** While one entry has taken this long, the store may be about to stall. */
+    private static final long SLOW_APPLY_NANOS = 100_000_000;
+
+    private record Attempts(long firstNanos, AtomicInteger count) {}
+
+    private final MemberApi member;
+
+    /** The endless streams, and the calls that wait. Their order keeps a simulation repeatable. */
+    private final Set<Call> open = Collections.synchronizedSet(new LinkedHashSet<>());
+
+    /** The calls of Go clients that were just refused, by a hash of their connection, request and deadline. */
+    private final Map<Integer, Attempts> refused;
+
+    Failover(MemberApi member) {
+        this.member = member;
+        this.refused = CacheBuilder.newBuilder()
+                .maximumSize(MAX_REMEMBERED_CALLS)
+                .expireAfterAccess(Duration.ofSeconds(1))
+                .ticker(new Ticker() {
+                    @Override
+                    public long read() {
+                        return member.state().current().clock().nanoTime();
+                    }
+                })
+                .<Integer, Attempts>build()
+                .asMap();
+        member.onFitnessChanged(() -> openCalls().forEach(this::checkOpen));
+    }
+
+    /** Checks a call that has just arrived. One that {@link #mustPause} is left for a later {@link #check}. */
+    void checkNew(Call call) {
+        var obstacle = obstacle(call);
+        // A stream of keep-alives has no limit on its attempts, and must never stay at the wrong member.
+        boolean renewsLeases = call.observers().isStream() && call.policy().consistency() == Consistency.LEADER;
+        if (obstacle != null && call.caller().type() == ClientType.ETCD_GO && !renewsLeases) {
+            long deadline = call.caller().deadlineNanos() / DEADLINE_PRECISION_NANOS;
+            var attempts = refused.computeIfAbsent(
+                    Objects.hash(call.caller().connection(), call.operation().request(), deadline),
+                    absent -> new Attempts(call.nanoTime(), new AtomicInteger()));
+            call.keepsReturning = attempts.count().incrementAndGet() > MIN_ATTEMPTS
+                    && call.nanoTime() - attempts.firstNanos() > MIN_ATTEMPT_NANOS;
+            if (!call.keepsReturning && moves(call, obstacle)) refuse(call, obstacle);
+        }
+        if (!mustPause(call) && !call.hasEnded()) check(call, () -> true);
+    }
+
+    /** Returns whether the call should wait for {@link #PAUSE}, because its client would only send it here again. */
+    static boolean mustPause(Call call) {
+        return call.keepsReturning && !call.observers().isStream();
+    }
+
+    /** Checks the call now and whenever the fitness changes, until it is removed. */
+    void add(Call call) {
+        open.add(call);
+        checkOpen(call);
+    }
+
+    /** Returns false if the call has been refused, and so must not take effect. */
+    boolean remove(Call call) {
+        return open.remove(call);
+    }
+
+    List<Call> openCalls() {
+        return List.copyOf(open);
+    }
+
+    /** Returns whether a command could get stuck if it was proposed now, after which it could not be refused. */
+    boolean mayGetStuck() {
+        if (!member.status().hasLeader()) return true;
+        var fitness = fitness();
+        return fitness.othersMayServe()
+                && (fitness.has(Problem.HUNG) || member.state().applyingNanos() > SLOW_APPLY_NANOS);
+    }
+
+    /** A voter's open calls continue after it has installed a snapshot. */
+    private void checkOpen(Call call) {
+        if (member.serviceStatus().storeFault() != Problem.AWAITS_INSTALL || member.isReplica())
+            check(call, () -> remove(call));
+    }
+
+    /** Ends a call that this member cannot serve, provided that {@code claim} then returns true. */
+    void check(Call call, BooleanSupplier claim) {
+        var obstacle = obstacle(call);
+        int patience = call.isLongLived() ? Fitness.MAX_LEADERLESS_TIMEOUTS : 1; // spec MD-2, W-29
+        boolean lacksLeader = call.caller().requireLeader()
+                && fitness().leaderlessTimeouts() >= patience
+                && !member.status().hasLeader();
+        boolean ends = lacksLeader || (obstacle != null && (moves(call, obstacle) || isStoreUnusable(obstacle)));
+        if (!ends || !claim.getAsBoolean()) return;
+        if (lacksLeader) call.fail(EtcdError.NO_LEADER);
+        else refuse(call, Objects.requireNonNull(obstacle));
+    }
+
+    /** Ends a call that has had no effect, because of a problem that has an error. */
+    void refuse(Call call, Problem obstacle) {
+        var error = Objects.requireNonNull(obstacle.error());
+        var type = moves(call, obstacle) ? call.caller().type() : ClientType.OTHER;
+        var lifetime = call.caller().origin().lifetime();
+        if (lifetime != null) lifetime.onRefused().accept(type);
+        call.fail(new RpcException(
+                type == ClientType.ETCD_GO
+                        ? new GrpcStatus(GrpcStatus.UNAVAILABLE, NO_CONNECTION, 0, error.text())
+                        : GrpcStatus.of(error)));
+    }
+
+    /** Throws {@link RequestException} if the call needs a store that has become unusable. */
+    void requireStore(Call call) {
+        var obstacle = obstacle(call);
+        if (obstacle != null && isStoreUnusable(obstacle)) RequestException.throwIfError(obstacle.error());
+    }
+
+    private Fitness fitness() {
+        return member.serviceStatus().fitness();
+    }
+
+    private static boolean isStoreUnusable(Problem obstacle) {
+        return obstacle != Problem.CUT_OFF && !obstacle.isSlowness();
+    }
+
+    /** Returns the problem for which this member cannot serve the call, or null. */
+    private @Nullable Problem obstacle(Call call) {
+        var status = member.serviceStatus();
+        var policy = call.policy();
+        if (policy.priority() == Priority.STATUS || policy.servedBy() == ServedBy.ALL_WITHOUT_QUORUM) return null;
+        boolean forwarded = policy.consistency() == Consistency.LEADER;
+        if (status.storeFault() != null && !forwarded) return status.storeFault();
+        if (status.fitness().problems().isEmpty()) return null;
+        return status.fitness().find(problem -> switch (problem) {
+            case FULL_DISK, FULL_HEAP -> forwarded || needsLog(call) || policy.audit() != AuditKind.ADMIN;
+            // An operator can end these shortages with a command.
+            case NO_ROOM_FOR_SNAPSHOT, LOW_HEAP, QUOTA ->
+                !forwarded && call.flow().priority() != Priority.ADMIN && policy.audit() != AuditKind.ADMIN;
+            case CUT_OFF -> (forwarded || needsLog(call)) && !member.status().hasLeader();
+            case FAR_BEHIND, STALLED -> !forwarded && needsLog(call);
+            default -> false;
+        });
+    }
+
+    /** The request of a finite stream is not known before it runs as a nested call. */
+    private static boolean needsLog(Call call) {
+        boolean known = call.isNested() || !call.observers().isStream();
+        return call.isWrite()
+                || call.isLongLived()
+                || (known && call.policy().consistency().needsReadIndex());
+    }
+
+    /** Returns whether the client would take this call to another member, and be better off there. */
+    private boolean moves(Call call, Problem obstacle) {
+        if (!fitness().othersMayServe() || call.isBlocking()) return false;
+        if (isStoreUnusable(obstacle)) return true;
+        // Clients resume watches and keep-alives, but not the observation of an election.
+        if (call.isLongLived() && call.policy().audit() == AuditKind.LOCK) return false;
+        return switch (call.caller().type()) {
+            case ETCD_GO -> !call.keepsReturning || !call.observers().isStream();
+            case ACTD, GRPC_JAVA -> true;
+            // It may know no other member, so it keeps its watches, and waits for a store that may recover in time.
+            case JSON -> obstacle != Problem.STALLED && (call.isWrite() || !call.isLongLived());
+            case OTHER -> false;
+        };
+    }
+}
