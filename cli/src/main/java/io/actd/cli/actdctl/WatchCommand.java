@@ -136,8 +136,8 @@ final class WatchCommand extends ClientCommand {
                 .setProgressNotify(true); // so that it can resume after a compaction
         var position = new WatchPosition(options.revision);
         boolean started = false;
-        while (true) {
-            try (var client = new RpcClient(flags().settings());
+        for (var settings = flags().settings(); ; settings = settings.rotated()) {
+            try (var client = new RpcClient(settings);
                     var stream = client.stream(WatchGrpc.getWatchMethod())) {
                 create.setStartRevision(position.resume());
                 stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
@@ -150,7 +150,7 @@ final class WatchCommand extends ClientCommand {
                     if (unseen != null && wanted) printEvents(unseen);
                 }
             } catch (RpcException e) {
-                if (e.code() != RpcException.UNAVAILABLE || !started) throw e;
+                if (e.code() != RpcException.UNAVAILABLE || !(started || EtcdError.isRefusal(e.text()))) throw e;
             } catch (RpcClient.AuthenticationException e) {
                 if (!e.isUnanswered() || !started) throw e;
             }

@@ -133,6 +133,7 @@ final class ActiveCalls {
     private void sweep() {
         try {
             tick(System.nanoTime());
+            if (!running.isEmpty()) endpoints.checkHealthIfDue(System.nanoTime());
         } finally {
             sweeping.set(false);
             if (!running.isEmpty()) scheduleSweep();

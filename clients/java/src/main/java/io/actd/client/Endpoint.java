@@ -53,6 +53,7 @@ final class Endpoint {
                         : NettyChannelBuilder.forAddress(url.getHost(), url.getPort()))
                 .directExecutor()
                 .disableRetry()
+                .userAgent("actd-client")
                 .intercept(new KeepAliveMultiplexer())
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .keepAliveTime(KEEP_ALIVE_TIME.toMillis(), TimeUnit.MILLISECONDS)

@@ -1,5 +1,11 @@
 package io.actd.client;
 
+import com.google.common.util.concurrent.FutureCallback;
+import com.google.common.util.concurrent.Futures;
+import io.actd.protocol.health.HealthCheckRequest;
+import io.actd.protocol.health.HealthCheckResponse;
+import io.actd.protocol.health.HealthGrpc;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -7,8 +13,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** All endpoints and the current one, which receives every call until it fails or stops responding. */
+/** All endpoints and the current one, which receives every call until it fails, stops responding or is not ready. */
 final class Endpoints {
+    private static final Duration HEALTH_CHECK_INTERVAL = Duration.ofSeconds(2);
+
+    private volatile long checkedNanos = System.nanoTime();
     private final List<Endpoint> all = new ArrayList<>();
     private final AtomicInteger current = new AtomicInteger();
 
@@ -41,6 +50,28 @@ final class Endpoints {
     void failOver(Endpoint endpoint) {
         int now = current.get();
         if (all.get(now) == endpoint) current.compareAndSet(now, (now + 1) % all.size());
+    }
+
+    /** Leaves the current endpoint if its member reports that it is much slower than the others. Does not block. */
+    void checkHealthIfDue(long nowNanos) {
+        if (isSingle() || nowNanos - checkedNanos < HEALTH_CHECK_INTERVAL.toNanos()) return;
+        checkedNanos = nowNanos;
+        var endpoint = current();
+        var health = HealthGrpc.newFutureStub(endpoint.channel)
+                .withDeadlineAfter(HEALTH_CHECK_INTERVAL)
+                .check(HealthCheckRequest.getDefaultInstance());
+        Futures.addCallback(
+                health,
+                new FutureCallback<>() {
+                    @Override
+                    public void onSuccess(HealthCheckResponse response) {
+                        if (response.getStatus() == HealthCheckResponse.ServingStatus.NOT_SERVING) failOver(endpoint);
+                    }
+
+                    @Override
+                    public void onFailure(Throwable failure) {} // the calls notice that themselves
+                },
+                Runnable::run);
     }
 
     void close() {

@@ -57,7 +57,7 @@ final class ErrorClassifier {
 
     static Action classify(Status status) {
         String text = stripGoPrefix(text(status));
-        if (NOT_PROPOSED_ERRORS.contains(text)) return Action.FAIL_OVER;
+        if (NOT_PROPOSED_ERRORS.contains(text) || EtcdError.isRefusal(text)) return Action.FAIL_OVER;
         if (TOKEN_ERRORS.contains(text)) return Action.LOGIN;
         // In these cases a plain StoreException would imply that nothing was written.
         if (text.startsWith(EtcdError.RESULT_UNAVAILABLE.text())) return Action.RESULT_LOST;

@@ -1,6 +1,7 @@
 package io.actd.node.rpc;
 
 import com.google.common.base.Throwables;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.grpc.ManagedChannel;
@@ -61,7 +62,7 @@ public final class RpcClient implements AutoCloseable {
         }
     }
 
-    private final Settings settings;
+    private Settings settings;
     private final Metadata commonHeaders = new Metadata();
     private @Nullable ManagedChannel channel;
     private @Nullable String token;
@@ -105,14 +106,21 @@ public final class RpcClient implements AutoCloseable {
     }
 
     /**
-     * Calls a unary method with the given timeout; zero for none.
+     * Calls a unary method with the given timeout; zero for none. If a member refuses it, the next one is tried.
      *
      * @param headers alternating names and values
      */
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout, String... headers) {
-        try (var stream = open(method, timeout, headers)) {
-            stream.send(request, true);
-            return response(stream, timeout);
+        for (int left = settings.endpoints.size() - 1; ; left--) {
+            try (var stream = open(method, timeout, headers)) {
+                stream.send(request, true);
+                return response(stream, timeout);
+            } catch (RpcException e) {
+                if (left == 0 || !EtcdError.isRefusal(e.text())) throw e;
+                Objects.requireNonNull(channel).shutdown(); // open streams continue
+                settings = settings.rotated();
+                connect(endpoint -> Optional.empty());
+            }
         }
     }
 
