@@ -7,7 +7,7 @@ import shutil
 import sys
 from pathlib import Path
 
-from .processes import run
+from .processes import Skipped, run
 
 KUBERNETES = "k8s.io/kubernetes"
 
@@ -20,6 +20,18 @@ def build_kubernetes(package, version, directory):
     staging = [f"-replace={name}={name}@v0{version.removeprefix('v1')}" for name in re.findall(r"(\S+) => \./staging/", original)]
     run("go", "mod", "edit", f"-require={KUBERNETES}@{version}", *staging, cwd=directory)
     run("go", "build", "-mod=mod", f"-ldflags=-X k8s.io/component-base/version.gitVersion={version}", "-o", "env/bin/", package, cwd=directory)
+
+
+def unpack_debian(needs, directory):
+    """Unpacks Debian's packages, and the dependencies that this machine lacks, into root/."""
+    name, version = needs[0].removeprefix("debian::").split("==")
+    if f" {version}-" not in run("apt-cache", "madison", name):
+        raise Skipped(f"apt has no {name} {version}")
+    plan = run("apt-get", "install", "--simulate", "--reinstall", "--no-install-recommends", f"{name}={version}-*", *needs[1:])
+    packages = re.findall(r"^Inst (\S+) [^(]*\((\S+)", plan, re.MULTILINE)
+    run("apt-get", "download", *map("=".join, packages), cwd=directory)
+    for package in directory.glob("*.deb"):
+        run("dpkg", "--extract", package, directory / "root")
 
 
 def install(source, directory):
@@ -36,6 +48,10 @@ def install(source, directory):
                 run("micromamba", "create", "--yes", "--prefix", directory / "env", "--channel", "conda-forge", *needs[0])
             path = f"PATH={directory}/env/bin:{os.environ['PATH']}"
             return ["env", path, f"PYTHONPATH={source.parents[2]}", sys.executable, "-u", source]
+        case ".py" if needs[0][0].startswith("debian::"):
+            unpack_debian(needs[0], directory)
+            usr = directory / "root/usr"
+            return ["env", f"PYTHONPATH={usr}/lib/python3/dist-packages", "/usr/bin/python3", "-u", source, usr / "bin"]
         case ".py":
             # The system's Python, because PostgreSQL runs as another user who may not be able to read root's home.
             run(shutil.which("python3", path="/usr/bin") or sys.executable, "-m", "venv", "venv", cwd=directory)

@@ -21,7 +21,7 @@ user = {} if os.getuid() else {"user": "postgres", "group": "postgres", "extra_g
 folder = Path(tempfile.mkdtemp())
 if user:
     shutil.chown(folder, "postgres", "postgres")
-tool = Path(sys.executable).parent
+tool = Path(sys.argv[1]) if sys.argv[1:] else Path(sys.executable).parent
 sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(4)]
 ports = [each.getsockname()[1] for each in sockets]
 for each in sockets:
@@ -101,7 +101,10 @@ def roles():
 
 
 def leads(primary, replica):
-    until(lambda: roles() == {primary.name: ("Leader", "running"), replica.name: ("Replica", "streaming")}, f"{primary.name} leads")
+    # Patroni 3.0.2 lists a replica as running, whether or not it streams.
+    expected = [{primary.name: ("Leader", "running"), replica.name: ("Replica", state)} for state in ("streaming", "running")]
+    until(lambda: roles() in expected, f"{primary.name} leads")
+    until(lambda: replica.sql("SELECT status FROM pg_stat_wal_receiver") == "streaming", f"{replica.name} streams")
 
 
 def restart():
