@@ -1,13 +1,10 @@
 /*
  * Preloaded into a member. Reads of one byte fail with EIO while the link $BAD_SECTOR has the target "DEVICE INODE OFFSET".
- * Syncs of the files below a directory wait while the link $HANGING_DIRECTORY points to it.
  */
 #define _GNU_SOURCE
 #include <errno.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -37,26 +34,4 @@ ssize_t pread(int fd, void *to, size_t size, off_t start) {
 
 ssize_t pread64(int fd, void *to, size_t size, off64_t start) {
     return pread(fd, to, size, start);
-}
-
-static int hangs(int fd) {
-    char directory[PATH_MAX], descriptor[32], file[PATH_MAX];
-    const char *link = getenv("HANGING_DIRECTORY");
-    ssize_t length = link ? readlink(link, directory, sizeof directory) : -1;
-    if (length < 0) return 0;
-    snprintf(descriptor, sizeof descriptor, "/proc/self/fd/%d", fd);
-    return readlink(descriptor, file, sizeof file) >= length && !memcmp(file, directory, length);
-}
-
-static int sync_file(long call, int fd) {
-    while (hangs(fd)) usleep(20000);
-    return syscall(call, fd);
-}
-
-int fsync(int fd) {
-    return sync_file(SYS_fsync, fd);
-}
-
-int fdatasync(int fd) {
-    return sync_file(SYS_fdatasync, fd);
 }

@@ -75,7 +75,7 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             description =
-                    "most seconds of warm-up for each workload (default: 30, with --kubernetes 60, and twice that for a cluster; with --fairness 3; with --failures 10)")
+                    "most seconds of warm-up for each workload (default: 30, with --kubernetes 60, and twice that for a cluster; with --fairness 3; with --failures 15)")
     private Optional<Integer> warmUpOption = Optional.empty();
 
     @Option(names = "--only", description = "regular expression: workloads to run")
@@ -115,14 +115,14 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--failures",
             description =
-                    "measure instead what clients notice of faults (needs Linux, a C compiler and strace). --only selects from dead-leader, silent-leader, slow-leader, hanging-leader, burst-leader, large-put-leader, the same with -follower, and learner")
+                    "measure instead what clients notice of the faults of one member (needs root, Go, nft and loop devices). --only selects from silent, cut-off, slow, hanging-disk, full-disk, stopped, killed and damaged-store, each with -leader or -follower")
     private boolean failures;
 
     @Option(
             names = "--servers",
             split = ",",
             description =
-                    "with --fairness, --sizes or --large: which of actd, etcd and baseline to run (default: actd, and except with --large the other one); with --failures also zookeeper (default: all)")
+                    "with --failures, --fairness, --sizes or --large: which of actd, etcd and baseline to run (default: actd, and except with --large the other one)")
     private List<String> servers = List.of();
 
     @Option(
@@ -193,7 +193,7 @@ public final class Bench implements Callable<Integer> {
             only = Pattern.compile("(1 000 in flight|1 client), leader|Put, 100 in flight");
             warmUpOption = warmUpOption.or(() -> Optional.of(15));
         }
-        var known = failures ? List.of("actd", other(), ZooKeeperCluster.NAME) : List.of("actd", other());
+        var known = List.of("actd", other());
         if (!known.containsAll(servers)) {
             System.err.println("--servers selects from " + String.join(", ", known));
             return 2;
@@ -201,10 +201,7 @@ public final class Bench implements Callable<Integer> {
         var workDir = Files.createTempDirectory(directory.toAbsolutePath(), "actd-bench");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(workDir)));
         if (large.isPresent()) return runLarge(large.get(), workDir) ? 0 : 1;
-        if (failures) {
-            measureFailures(known.stream().filter(this::runs).toList(), workDir);
-            return 0;
-        }
+        if (failures) return measureFailures(known.stream().filter(this::runs).toList(), workDir) ? 0 : 1;
         if (!sizes.isEmpty()) {
             measureSizes(workDir);
             return 0;
@@ -304,19 +301,26 @@ public final class Bench implements Callable<Integer> {
         return new LargeRun(settings, workDir, out).run();
     }
 
-    private void measureFailures(List<String> names, Path workDir) throws Exception {
-        var report = new FailureReport();
-        var benchmark = new FailureBenchmark(only, Duration.ofSeconds(warmUpOption.orElse(10)), workDir, report);
+    /** Returns whether all selected faults were measured. */
+    private boolean measureFailures(List<String> names, Path workDir) throws Exception {
+        var faults = Fault.select(only);
+        if (faults.isEmpty()) {
+            System.err.println("--only matches no fault");
+            return false;
+        }
+        KubernetesBenchmark.buildGenerator();
+        var report = new FailureReport(other(), out);
+        var benchmark = new FailureBenchmark(faults, Duration.ofSeconds(warmUpOption.orElse(15)), workDir, report, out);
+        boolean complete = true;
         try {
             for (int round = 0; round < roundsOption.orElse(1); round++) {
-                for (var name : round % 2 == 0 ? names : names.reversed()) {
-                    if (name.equals(ZooKeeperCluster.NAME)) benchmark.runZooKeeper();
-                    else benchmark.run(name, launcher(name), flags(name));
-                }
+                for (var name : round % 2 == 0 ? names : names.reversed())
+                    complete &= benchmark.run(name, launcher(name), flags(name));
             }
         } finally {
-            report.write(Path.of(""), baseline.isEmpty() && flags.isEmpty() && !noWrite, out);
+            report.write(Path.of(""), baseline.isEmpty() && flags.isEmpty() && !noWrite);
         }
+        return complete;
     }
 
     private void measureSizes(Path workDir) throws Exception {

@@ -6,7 +6,6 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
@@ -16,7 +15,6 @@ final class Chart {
     private static final int MARGIN = 55;
     private static final String ACTD = "#0072b2";
     private static final String ETCD = "#d55e00";
-    private static final String ZOOKEEPER = "#009e73";
 
     private static final int BAR_PITCH = 28;
 
@@ -24,23 +22,10 @@ final class Chart {
     private static final int PANEL_WIDTH = 220;
     private static final int PANEL_HEIGHT = 130;
 
-    private static final int TIMELINE_WIDTH = 370;
-    private static final List<String> DECADES = List.of("1 ms", "10 ms", "100 ms", "1 s", "10 s");
-
     record Point(double x, double y) {}
 
     /** One line for each server, in ascending order of x. One of them may be empty. */
     record Panel(String title, List<Point> actd, List<Point> etcd) {}
-
-    /** Milliseconds over the seconds since a fault, in ascending order of time. */
-    record Series(List<Point> latencies, List<Point> failures) {}
-
-    /** One series for each server's name, between two times in seconds. */
-    record Timeline(String title, int from, int to, Map<String, Series> servers) {
-        private double x(double seconds) {
-            return (seconds - from) / (to - from) * TIMELINE_WIDTH;
-        }
-    }
 
     private final StringBuilder body = new StringBuilder();
 
@@ -120,57 +105,6 @@ final class Chart {
             add("<circle cx='%d' cy='%d' r='3' fill='%s'/>", x, y, color);
         }
         add("<polyline points='%s' fill='none' stroke='%s' stroke-width='2'/>", path, color);
-    }
-
-    /** Draws two timelines in each row, all with the same logarithmic axis. */
-    static String timelines(List<Timeline> timelines) {
-        var chart = new Chart();
-        int rowHeight = PANEL_HEIGHT + 60;
-        chart.add("<text x='255' y='20' font-size='15' fill='%s'>— ZooKeeper</text>", ZOOKEEPER);
-        chart.add(
-                "<text x='880' y='20' text-anchor='end'>Latency of writes on the healthy members, by the time of sending. × marks failed writes.</text>");
-        for (int i = 0; i < timelines.size(); i++) {
-            chart.add("<g transform='translate(%d %d)'>", 60 + i % 2 * 450, MARGIN + 5 + i / 2 * rowHeight);
-            chart.timeline(timelines.get(i));
-            chart.add("</g>");
-        }
-        return chart.svg(900, 30 + Math.ceilDiv(timelines.size(), 2) * rowHeight);
-    }
-
-    private void timeline(Timeline timeline) {
-        add("<text x='%d' y='-12' font-weight='bold'>%s</text>", TIMELINE_WIDTH / 2, timeline.title);
-        add(
-                "<path d='M%.0f 0H%dv%dH%.0fz' fill='#f3f3f3'/>",
-                timeline.x(0), TIMELINE_WIDTH, PANEL_HEIGHT, timeline.x(0));
-        for (int decade = 0; decade < DECADES.size(); decade++) {
-            double y = latencyY(Math.pow(10, decade));
-            add("<path d='M0 %.0fh%d' stroke='#ccc'/>", y, TIMELINE_WIDTH);
-            add("<text x='-6' y='%.0f' text-anchor='end'>%s</text>", y + 4, DECADES.get(decade));
-        }
-        for (int second = 0; second <= timeline.to; second += 2)
-            add(
-                    "<text x='%.0f' y='%d'>%s</text>",
-                    timeline.x(second), PANEL_HEIGHT + 16, second == 0 ? "fault" : second + " s");
-        series(timeline, ZooKeeperCluster.NAME, ZOOKEEPER);
-        series(timeline, "etcd", ETCD);
-        series(timeline, "actd", ACTD);
-    }
-
-    private void series(Timeline timeline, String server, String color) {
-        var series = timeline.servers.get(server);
-        if (series == null) return;
-        var path = new StringJoiner(" ");
-        for (var point : series.latencies)
-            path.add(Math.round(timeline.x(point.x)) + "," + Math.round(latencyY(point.y)));
-        add("<polyline points='%s' fill='none' stroke='%s' stroke-width='1.5' stroke-linejoin='round'/>", path, color);
-        for (var point : series.failures)
-            add(
-                    "<path d='M%.0f %.0fm-3 -3l6 6m0 -6l-6 6' stroke='%s'/>",
-                    timeline.x(point.x), latencyY(point.y), color);
-    }
-
-    private static double latencyY(double millis) {
-        return PANEL_HEIGHT * (1 - Math.clamp(Math.log10(millis) / (DECADES.size() - 1), 0, 1));
     }
 
     @FormatMethod

@@ -1,158 +1,181 @@
 package io.actd.bench;
 
+import com.google.common.base.Splitter;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.primitives.Doubles;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.text.DecimalFormat;
+import java.text.DecimalFormatSymbols;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The tables and the charts of the {@link FailureBenchmark}. */
+/** The tables of the {@link FailureBenchmark}, in which each cell has the figures of actd and of the other server. */
 final class FailureReport {
-    /** Four faults on actd and on etcd, and two on ZooKeeper. */
-    private static final int SERIES_OF_FULL_CHART = 10;
+    private static final String WORSE = " **worse**";
+    private static final String SEPARATOR = " / ";
 
-    /** One round of a member's fault. {@code live} says whether a member whose store hangs passed {@code /livez} at the end. */
-    record MemberResult(Calls calls, long leaderChanges, boolean live) {
-        Calls requests() {
-            return calls.of(Calls.Type.WRITE, Calls.Type.READ);
+    /** A table with a column for each client. */
+    private enum Measure {
+        /** A Put and a Get may be at the member when it fails, and round robin sends it only about a third. */
+        CALLS(2, 1.1, client -> client.calls().size()),
+        /** An election timeout is random, and a client sends a call of each type only every 0.2 s. */
+        PAUSES(0.3, 1.1, Outcome.OfClient::pauseSeconds),
+        WATCHES(0, 1, client -> client.watches().size()),
+        LOCKS(0, 1, client -> client.locks().size());
+
+        final double allowance;
+        final double factor;
+
+        @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
+        final ToDoubleFunction<Outcome.OfClient> figure;
+
+        Measure(double allowance, double factor, ToDoubleFunction<Outcome.OfClient> figure) {
+            this.allowance = allowance;
+            this.factor = factor;
+            this.figure = figure;
         }
 
-        Calls writes() {
-            return calls.of(Calls.Type.WRITE);
+        double of(Outcome outcome, ClientUnderTest.Kind kind) {
+            var figures = outcome.of(kind).mapToDouble(figure);
+            return this == PAUSES ? figures.max().orElse(0) : figures.sum();
         }
 
-        double pauseMillis() {
-            return requests().longestPauseMillis();
+        String section() {
+            return "failures-" + name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** One round of a fault of the network. */
-    record NetworkResult(int failed, double seconds, long bytes, long leaderChanges) {}
+    private final String other;
+    private final PrintStream out;
+    private final Set<Fault> faults = new LinkedHashSet<>();
+    private final ListMultimap<Fault, Outcome> ours = ArrayListMultimap.create();
+    private final ListMultimap<Fault, Outcome> theirs = ArrayListMultimap.create();
 
-    private record Row(Fault fault, String server) {
-        static final Comparator<Row> ORDER = Comparator.comparing(Row::fault).thenComparing(Row::server);
+    FailureReport(String other, PrintStream out) {
+        this.other = other;
+        this.out = out;
+    }
 
-        String title() {
-            return fault.title() + ": " + server;
+    /** Adds one round, and prints its errors. */
+    void add(Fault fault, String server, Outcome outcome) {
+        faults.add(fault);
+        (server.equals(other) ? theirs : ours).put(fault, outcome);
+        out.printf("  elections: %d, dead leases that live on: %d%n", outcome.elections(), outcome.deadLeases());
+        for (var kind : ClientUnderTest.Kind.values()) {
+            out.printf("  %s: longest pause %s s%n", kind.title, format(Measure.PAUSES.of(outcome, kind)));
+            var timesByReason = outcome.of(kind)
+                    .flatMap(client -> Stream.of(client.calls(), client.watches(), client.locks()))
+                    .flatMap(List::stream)
+                    .collect(Collectors.groupingBy(
+                            Outcome.Loss::reason, TreeMap::new, Collectors.summarizingDouble(Outcome.Loss::seconds)));
+            timesByReason.forEach((reason, times) -> out.printf(
+                    Locale.ROOT,
+                    "    %3d from %5.2f to %5.2f s: %s%n",
+                    times.getCount(),
+                    times.getMin(),
+                    times.getMax(),
+                    reason));
         }
     }
 
-    private final Map<Row, List<MemberResult>> members = new TreeMap<>(Row.ORDER);
-    private final Map<Row, List<NetworkResult>> network = new TreeMap<>(Row.ORDER);
-
-    void add(Fault fault, String server, MemberResult result) {
-        var row = new Row(fault, server);
-        members.computeIfAbsent(row, absent -> new ArrayList<>()).add(result);
-        System.err.println(
-                String.join(" | ", memberTable(row, List.of(result)).rows().getFirst()));
-    }
-
-    void add(Fault fault, String server, NetworkResult result) {
-        var row = new Row(fault, server);
-        network.computeIfAbsent(row, absent -> new ArrayList<>()).add(result);
-        System.err.println(
-                String.join(" | ", networkTable(row, List.of(result)).rows().getFirst()));
-    }
-
-    /** Prints the tables and draws the charts in {@code target}. If it {@code publishes}, it also updates the documentation. */
-    void write(Path root, boolean publishes, PrintStream out) throws IOException {
+    /** Prints the tables. If it {@code publishes}, it replaces the rows that were measured on both servers. */
+    void write(Path root, boolean publishes) throws IOException {
         var results = new ResultsFile(root, publishes);
-        for (var row : members.entrySet()) results.add("failures-members", memberTable(row.getKey(), row.getValue()));
-        for (var row : network.entrySet()) results.add("failures-network", networkTable(row.getKey(), row.getValue()));
-        results.print(out);
-        for (boolean onLeader : List.of(true, false)) {
-            var timelines = timelines(onLeader);
-            if (timelines.isEmpty()) continue;
-            boolean full = timelines.stream()
-                            .mapToInt(timeline -> timeline.servers().size())
-                            .sum()
-                    == SERIES_OF_FULL_CHART;
-            for (var directory : publishes && full ? List.of("target", "docs/benchmarks") : List.of("target")) {
-                var file = Files.createDirectories(root.resolve(directory))
-                        .resolve(onLeader ? "leader-failures.svg" : "follower-failures.svg");
-                out.println("\nchart: " + Files.writeString(file, Chart.timelines(timelines)));
+        var tables = new LinkedHashMap<String, Table>();
+        for (var fault : faults) {
+            for (var row : rows(fault).entrySet()) {
+                tables.merge(row.getKey(), row.getValue(), Table::merge);
+                if (ours.containsKey(fault) && theirs.containsKey(fault)) results.add(row.getKey(), row.getValue());
             }
         }
+        tables.forEach((section, table) -> out.printf("%n%s, actd / %s%n%n%s", section, other, table.markdown()));
+        if (Collections.disjoint(ours.keySet(), theirs.keySet())) return;
+        out.print(summary(tables));
+        if (!publishes) return;
+        for (var table : tables.entrySet()) table.setValue(results.table(table.getKey()));
+        results.replace("failures-summary", summary(tables));
     }
 
-    private List<Chart.Timeline> timelines(boolean onLeader) {
-        var series = new TreeMap<Fault, Map<String, Chart.Series>>();
-        members.forEach((row, rounds) -> series.computeIfAbsent(row.fault, absent -> new TreeMap<>())
-                .put(
-                        row.server,
-                        median(rounds, MemberResult::pauseMillis).writes().series()));
-        var timelines = new ArrayList<Chart.Timeline>();
-        series.forEach((fault, servers) -> {
-            if (fault.onLeader() == onLeader)
-                timelines.add(
-                        new Chart.Timeline(fault.title(), -OpenLoop.SECONDS_BEFORE, fault.kind().seconds, servers));
-        });
-        return timelines;
+    /** The fault's row in each section. */
+    private Map<String, Table> rows(Fault fault) {
+        var rows = new LinkedHashMap<String, Table>();
+        for (var measure : Measure.values()) {
+            var header = new ArrayList<>(List.of("fault"));
+            var row = new ArrayList<>(List.of(fault.name()));
+            for (var kind : ClientUnderTest.Kind.values()) {
+                if (measure == Measure.WATCHES && kind == ClientUnderTest.Kind.PATRONI) continue;
+                header.add(kind.title);
+                row.add(cell(fault, measure, outcome -> measure.of(outcome, kind)));
+            }
+            if (measure == Measure.LOCKS) {
+                header.add("dead leases");
+                row.add(cell(fault, measure, Outcome::deadLeases));
+            } else if (measure == Measure.CALLS) {
+                int rounds = Math.max(ours.get(fault).size(), theirs.get(fault).size());
+                header.add("measured");
+                row.add(Comparison.dated(rounds == 1 ? "1 round" : rounds + " rounds"));
+            }
+            rows.put(measure.section(), Table.of(header, row));
+        }
+        return rows;
     }
 
-    private static Table memberTable(Row row, List<MemberResult> rounds) {
-        boolean hangs = row.fault.kind() == Fault.Kind.HANGING;
-        var livez = median(rounds, round -> round.live ? 1 : 0).live ? "passes" : "fails";
-        return Table.of(
-                List.of(
-                        "fault",
-                        "failed requests",
-                        "longest pause, ms",
-                        "slowest request, ms",
-                        "latency before, ms",
-                        "latency after 5 s, ms",
-                        "leader changes",
-                        "failed keep-alives",
-                        "`/livez`",
-                        "measured"),
-                List.of(
-                        row.title(),
-                        cell(rounds, 0, round -> round.requests().failed()),
-                        cell(rounds, 0, MemberResult::pauseMillis),
-                        cell(rounds, 0, round -> round.requests().slowestMillis()),
-                        cell(rounds, 1, round -> round.writes().medianMillis(-OpenLoop.SECONDS_BEFORE, 0)),
-                        cell(rounds, 1, round -> round.writes().medianMillis(5, Double.MAX_VALUE)),
-                        cell(rounds, 0, MemberResult::leaderChanges),
-                        hangs
-                                ? cell(rounds, 0, round -> round.calls
-                                        .of(Calls.Type.KEEP_ALIVE)
-                                        .failed())
-                                : "",
-                        hangs ? livez : "",
-                        measured(rounds)));
+    private String cell(Fault fault, Measure measure, ToDoubleFunction<Outcome> figure) {
+        double our = ours.get(fault).stream().mapToDouble(figure).average().orElse(Double.NaN);
+        double their = theirs.get(fault).stream().mapToDouble(figure).average().orElse(Double.NaN);
+        return format(our)
+                + SEPARATOR
+                + format(their)
+                + (our > their * measure.factor + measure.allowance ? WORSE : "");
     }
 
-    private static Table networkTable(Row row, List<NetworkResult> rounds) {
-        return Table.of(
-                List.of("fault", "failed", "time, s", "MB between members", "leader changes", "measured"),
-                List.of(
-                        row.title(),
-                        cell(rounds, 0, NetworkResult::failed),
-                        cell(rounds, 2, NetworkResult::seconds),
-                        cell(rounds, 2, round -> round.bytes / 1e6),
-                        cell(rounds, 0, NetworkResult::leaderChanges),
-                        measured(rounds)));
+    /** Reads the figures from the tables, because the published ones may have rows of earlier runs. */
+    private String summary(Map<String, Table> tables) {
+        var calls = Objects.requireNonNull(tables.get(Measure.CALLS.section()));
+        double our = 0;
+        double their = 0;
+        for (var fault : Fault.select(Pattern.compile(""))) {
+            for (var kind : ClientUnderTest.Kind.values()) {
+                if (fault.kind() == Fault.Kind.SILENT || !kind.knowsAllMembers()) continue;
+                var figures = Splitter.on(' ')
+                        .splitToStream(calls.cell(fault.name(), kind.title))
+                        .map(Doubles::tryParse)
+                        .filter(Objects::nonNull)
+                        .toList();
+                if (figures.size() < 2) continue;
+                our += figures.getFirst();
+                their += figures.getLast();
+            }
+        }
+        long worse = tables.values().stream()
+                .flatMap(table -> table.rows().stream())
+                .flatMap(List::stream)
+                .filter(cell -> cell.endsWith(WORSE))
+                .count();
+        var ratio = their == 0 ? "" : String.format(Locale.ROOT, ", a ratio of **%.3f**", our / their);
+        return "\nSilence aside, the clients that know all members lost %s calls on actd and %s on %s%s.\n"
+                        .formatted(format(our), format(their), other, ratio)
+                + "actd is worse in " + worse + " of the cells.\n\n";
     }
 
-    private static String measured(List<?> rounds) {
-        return Comparison.dated(rounds.size() == 1 ? "1 round" : rounds.size() + " rounds");
-    }
-
-    private static <T> String cell(List<T> rounds, int decimals, ToDoubleFunction<T> figure) {
-        return String.format(Locale.ROOT, "%." + decimals + "f", figure.applyAsDouble(median(rounds, figure)));
-    }
-
-    /** The element with the median figure; of two, the one with the higher figure. */
-    static <T> T median(List<T> elements, ToDoubleFunction<T> figure) {
-        return elements.stream()
-                .sorted(Comparator.comparingDouble(figure))
-                .toList()
-                .get(elements.size() / 2);
+    private static String format(double figure) {
+        return Double.isNaN(figure)
+                ? "-"
+                : new DecimalFormat("0.##", DecimalFormatSymbols.getInstance(Locale.ROOT)).format(figure);
     }
 }

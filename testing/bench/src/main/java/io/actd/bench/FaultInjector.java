@@ -1,81 +1,112 @@
 package io.actd.bench;
 
-import com.google.common.io.Resources;
+import io.actd.protocol.api.DefragmentRequest;
+import io.actd.protocol.api.HashKVRequest;
+import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.testkit.ExternalMember;
+import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
-/** Injects the faults of one member. */
-record FaultInjector(Path directory) {
-    private static final String THROTTLE = "while kill -STOP $0; do sleep 0.29; kill -CONT $0; sleep 0.008; done";
+/** Injects a fault into one member, in the same way for actd and etcd. */
+record FaultInjector(FaultCluster cluster, int member, Fault.Kind kind) {
+    private static final String THROTTLE = "while kill -STOP $0; do sleep 0.27; kill -CONT $0; sleep 0.03; done";
+    private static final Pattern DAMAGE_IN_LOG = Pattern.compile("(?i)corrupt|damage");
+    private static final int BLOCK_BYTES = 4096;
 
-    /** Compiles the library that can make a store hang, and returns a command line that preloads it. */
-    List<String> preloading(String launcher) throws IOException, InterruptedException {
-        var source = Files.write(
-                directory.resolve("faulty-disk.c"), Resources.toByteArray(Resources.getResource("faulty-disk.c")));
-        var library = directory.resolve("faulty-disk.so");
-        if (start("cc", "-shared", "-fPIC", "-o", library.toString(), source.toString())
-                        .waitFor()
-                != 0) throw new IOException("cannot compile " + source);
-        return List.of("env", "LD_PRELOAD=" + library, "HANGING_DIRECTORY=" + link(), launcher);
+    /** A fault that lasts until it is closed. Just before that, {@code isEffective} says whether it has worked. */
+    record Injected(Callable<Boolean> isEffective, Closeable end) implements Closeable {
+        @Override
+        public void close() throws IOException {
+            end.close();
+        }
     }
 
-    private Path link() {
-        return directory.resolve("hanging");
+    /** Defragments the store where unused space in its files would absorb the fault. */
+    void prepare() {
+        if (kind != Fault.Kind.FULL_DISK && kind != Fault.Kind.DAMAGED_STORE) return;
+        cluster.compact();
+        ServerUnderTest.call(
+                cluster.port(member), MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
     }
 
-    /** Begins a fault, which lasts until the result is closed. */
-    AutoCloseable inject(Fault.Kind kind, Cluster cluster, int member) throws IOException {
-        var process = cluster.process(member);
+    Injected inject() throws IOException {
+        var process = cluster.server.process(member);
         return switch (kind) {
-            case DEAD -> {
-                process.kill9();
-                yield process::relaunch;
-            }
             case SILENT -> {
                 process.pause();
-                yield process::resume;
+                yield new Injected(process::isPaused, process::resume);
             }
-            case SLOW -> {
-                var throttle = start("sh", "-c", THROTTLE, String.valueOf(process.pid()));
-                yield () -> {
-                    stop(throttle);
-                    process.resume();
-                };
-            }
-            case HANGING -> hangStore((GrpcCluster) cluster, member);
-            case BURST, LARGE_PUT, LEARNER -> throw new IllegalArgumentException(kind + " is a fault of the network");
+            case CUT_OFF -> cutOff();
+            case SLOW -> throttle(process);
+            case HANGING_DISK -> freezeDisk();
+            case FULL_DISK -> fillDisk();
+            case STOPPED -> signal(process, "TERM");
+            case KILLED -> signal(process, "KILL");
+            case DAMAGED_STORE -> damageStore(process);
         };
     }
 
-    private AutoCloseable hangStore(GrpcCluster cluster, int member) throws IOException {
-        var store = cluster.server()
-                .dataDir(cluster.port(member))
-                .resolve("member/snap")
-                .toRealPath();
-        if (!cluster.name().equals("etcd")) {
-            Files.createSymbolicLink(link(), store);
-            return () -> Files.delete(link());
+    private static Injected signal(ExternalMember process, String name) {
+        process.signal(name);
+        return new Injected(() -> !process.isAlive(), () -> {});
+    }
+
+    private Injected cutOff() throws IOException {
+        return new Injected(() -> cluster.status(member).getLeader() == 0, cluster.cutOff(member));
+    }
+
+    private static Injected throttle(ExternalMember process) throws IOException {
+        var throttle = Commands.start("sh", "-c", THROTTLE, process.pid());
+        return new Injected(throttle::isAlive, () -> {
+            throttle.destroyForcibly().onExit().join();
+            process.resume();
+        });
+    }
+
+    private Injected freezeDisk() throws IOException {
+        var directory = cluster.dataDir(member);
+        Commands.run("fsfreeze", "--freeze", directory);
+        var write = Commands.start("touch", directory);
+        return new Injected(write::isAlive, () -> Commands.run("fsfreeze", "--unfreeze", directory));
+    }
+
+    private Injected fillDisk() throws IOException {
+        var file = cluster.dataDir(member).resolve("filler");
+        // fallocate fails, but keeps the blocks that it got.
+        Commands.start("fallocate", "--length=4G", file).onExit().join();
+        boolean full = Files.getFileStore(file).getUsableSpace() <= 16 * BLOCK_BYTES;
+        return new Injected(() -> full, () -> Files.delete(file));
+    }
+
+    /** A request for the hash makes the member read its whole store. */
+    private Injected damageStore(ExternalMember process) throws IOException {
+        int earlierLines = process.log().all().size();
+        try (var files = Files.walk(cluster.dataDir(member).resolve("member/snap"))) {
+            for (var file : files.filter(Files::isRegularFile).toList()) zeroEverySecondBlock(file);
         }
-        // etcd loads no library. strace does not suit actd, because it selects only files whose names are known.
-        var strace = start(
-                "strace",
-                "-fqq",
-                "--output=/dev/null",
-                "--attach=" + cluster.process(member).pid(),
-                "--trace-path=" + store.resolve("db"),
-                "--trace=fsync,fdatasync",
-                "--inject=fsync,fdatasync:delay_enter=600s");
-        return () -> stop(strace);
+        var hash = CompletableFuture.runAsync(
+                () -> cluster.call(member, MaintenanceGrpc.getHashKVMethod(), HashKVRequest.getDefaultInstance()),
+                Thread::startVirtualThread);
+        return new Injected(
+                () -> hash.isCompletedExceptionally()
+                        || !process.isAlive()
+                        || process.log().all().stream().skip(earlierLines).anyMatch(DAMAGE_IN_LOG.asPredicate()),
+                () -> {});
     }
 
-    private static Process start(String... command) throws IOException {
-        return new ProcessBuilder(command).inheritIO().start();
-    }
-
-    private static void stop(Process injector) throws IOException, InterruptedException {
-        if (!injector.isAlive()) throw new IOException("the fault ended early with exit code " + injector.exitValue());
-        injector.destroyForcibly().waitFor();
+    private static void zeroEverySecondBlock(Path file) throws IOException {
+        try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            long size = channel.size();
+            for (long offset = 0; offset < size; offset += 2 * BLOCK_BYTES)
+                channel.write(ByteBuffer.allocate((int) Math.min(BLOCK_BYTES, size - offset)), offset);
+        }
     }
 }

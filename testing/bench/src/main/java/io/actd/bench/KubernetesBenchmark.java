@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * @param pki the directory of the certificates for mutual TLS
  */
 record KubernetesBenchmark(Path pki, int members, SteadyState steadyState) {
-    private static final Path GENERATOR = Path.of("target/kubernetes-load").toAbsolutePath();
+    static final Path GENERATOR = Path.of("target/kubernetes-load").toAbsolutePath();
     private static final int CLIENTS = 32;
     private static final Load PREPARE = new Load("prepare", "prepare", false, 1);
 

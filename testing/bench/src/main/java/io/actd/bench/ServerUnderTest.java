@@ -17,7 +17,6 @@ import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
-import io.actd.testkit.TcpProxy;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -27,7 +26,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +38,6 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** A server under test: one process or a cluster, with new data directories, on the loopback interface. */
 final class ServerUnderTest implements AutoCloseable {
@@ -66,11 +63,6 @@ final class ServerUnderTest implements AutoCloseable {
     /** By client port. */
     private final Map<Integer, String> peerUrls = new HashMap<>();
 
-    /** By the peer URL on which the member listens. */
-    private final Map<String, TcpProxy> proxies = new HashMap<>();
-
-    private TcpProxy.@Nullable Link peerLink;
-
     private final Path workDir;
     private final Path dataDir;
     private final List<ExternalMember> processes = new ArrayList<>();
@@ -90,12 +82,6 @@ final class ServerUnderTest implements AutoCloseable {
         }
         this.workDir = workDir;
         this.dataDir = Files.createTempDirectory(workDir, name);
-    }
-
-    /** Makes all traffic between the members pass this link. Call it before {@link #start}. */
-    ServerUnderTest connectThrough(TcpProxy.Link link) {
-        peerLink = link;
-        return this;
     }
 
     /** Starts the members with additional flags, waits until all serve, and reports the time that this took. */
@@ -131,26 +117,11 @@ final class ServerUnderTest implements AutoCloseable {
         var cluster = clientPorts.stream()
                 .map(member -> name + member + "=" + peerUrl(member))
                 .collect(Collectors.joining(","));
-        var flags = MemberFlags.of(name + port, dataDir(port), url(port), peerUrl(port), cluster);
-        flags.put("listen-peer-urls", peerUrls.get(port));
-        return flags;
+        return MemberFlags.of(name + port, dataDir(port), url(port), peerUrl(port), cluster);
     }
 
-    /** The URL that the member advertises. */
-    private String peerUrl(int port) {
-        var url = Objects.requireNonNull(peerUrls.get(port));
-        var link = peerLink;
-        return link == null
-                ? url
-                : proxies.computeIfAbsent(url, target -> proxy(target, link)).url();
-    }
-
-    private static TcpProxy proxy(String target, TcpProxy.Link link) {
-        try {
-            return new TcpProxy(target, client -> Optional.of(new TcpProxy.Route(link, link)));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    String peerUrl(int port) {
+        return Objects.requireNonNull(peerUrls.get(port));
     }
 
     Path dataDir(int port) {
@@ -430,7 +401,6 @@ final class ServerUnderTest implements AutoCloseable {
     @Override
     public void close() throws IOException {
         processes.forEach(ExternalMember::close);
-        for (var proxy : proxies.values()) proxy.close();
         delete(dataDir);
     }
 }

@@ -102,7 +102,7 @@ final class StoreSizeResults {
 
     private void put(Key key, double value) throws IOException {
         runs.put(key, value);
-        values.put(key, Double.parseDouble(number(FailureReport.median(runs.get(key), Double::doubleValue))));
+        values.put(key, Double.parseDouble(number(Table.median(runs.get(key), Double::doubleValue))));
         if (!writes) return;
         var lines = new ArrayList<String>();
         values.forEach((k, v) -> lines.add(String.join(",", k.server, k.size.toString(), k.figure, number(v))));

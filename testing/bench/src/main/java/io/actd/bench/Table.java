@@ -4,8 +4,10 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.primitives.Doubles;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** A Markdown table whose rows are identified by their first cell. */
@@ -38,10 +40,18 @@ record Table(List<String> header, List<List<String>> rows) {
             if (title.equals("measured")) row.add(cells.getLast() + ", median of " + runs.size() + " runs");
             else if (title.equals("failed")) row.add(String.join(", ", cells));
             else if (cells.stream().allMatch(cell -> cell.contains(" = ") || Doubles.tryParse(cell) != null))
-                row.add(FailureReport.median(cells, Comparison::ratio));
+                row.add(median(cells, Comparison::ratio));
             else row.add(cells.getLast());
         }
         return of(last.header, row);
+    }
+
+    /** The element with the median figure; of two, the one with the higher figure. */
+    static <T> T median(List<T> elements, ToDoubleFunction<T> figure) {
+        return elements.stream()
+                .sorted(Comparator.comparingDouble(figure))
+                .toList()
+                .get(elements.size() / 2);
     }
 
     /** Replaces or appends the rows of the newer table. If the columns differ, only its rows remain. */

@@ -6,19 +6,24 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CallsTest {
-    private static Calls.Call write(int member, double sent, double returned, boolean failed) {
-        return new Calls.Call(member, Calls.Type.WRITE, sent, returned, failed);
+    @Test
+    void failedCalls_pauseLastsUntilTheNextSuccess() {
+        assertEquals(
+                2.5,
+                pause(new Calls.Call(1, 1, "refused"), new Calls.Call(2, 7, "timeout"), new Calls.Call(3, 3.5, null)));
     }
 
     @Test
-    void failuresAndOtherMembers_doNotEndAPause() {
-        var calls = List.of(write(0, 0, 1, true), write(1, 0, 2, false), write(0, 1, 3, false));
-        assertEquals(3000, new Calls(calls).longestPauseMillis());
+    void slowCallIsOvertaken_pauseEndsWithTheLaterCall() {
+        assertEquals(1.5, pause(new Calls.Call(1, 5, null), new Calls.Call(2, 2.5, null)));
     }
 
     @Test
-    void memberThatNeverRecovers_pausesUntilTheLastRequest() {
-        var calls = List.of(write(0, 0, 1, false), write(0, 7, 17, true));
-        assertEquals(6000, new Calls(calls).longestPauseMillis());
+    void noCallSucceeds_pauseLastsFromTheFaultToTheEnd() {
+        assertEquals(12, pause(new Calls.Call(-1, 4, "timeout")));
+    }
+
+    private static double pause(Calls.Call... calls) {
+        return new Calls(List.of(calls)).longestPause(12);
     }
 }

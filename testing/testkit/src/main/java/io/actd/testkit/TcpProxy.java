@@ -29,7 +29,6 @@ public final class TcpProxy implements Closeable {
 
         private static final int PACKET_BYTES = 1500;
 
-        private final AtomicLong bytes = new AtomicLong();
         private final AtomicLong idleAtNanos = new AtomicLong(System.nanoTime());
         private volatile Duration delay = Duration.ZERO;
         private volatile long bitsPerSecond;
@@ -59,14 +58,8 @@ public final class TcpProxy implements Closeable {
             this.bitsPerSecond = bitsPerSecond;
         }
 
-        /** Returns how many bytes the link has carried. */
-        public long bytes() {
-            return bytes.get();
-        }
-
         /** Waits for as long as these bytes occupy the link, after those of other connections. */
         private void transmit(int length) throws InterruptedException {
-            bytes.addAndGet(length);
             long rate = bitsPerSecond;
             if (rate == 0) return;
             long now = System.nanoTime();
