@@ -316,7 +316,11 @@ final class MemberFacade implements MemberApi {
     @Override
     public void transferLeadership(long to, TransferReason reason, ResponseCallback callback) {
         listener.onEvent(new MemberEvent.TransferStarted(reason));
-        submitControlRequest(callback, requestId -> new RaftNode.TransferLeadership(to, requestId));
+        Runnable transfer =
+                () -> submitControlRequest(callback, requestId -> new RaftNode.TransferLeadership(to, requestId));
+        // The clients that know only a stopping member need the whole TTL, which its successor then gives them.
+        if (closed || reason == TransferReason.SHUTDOWN) transfer.run();
+        else actors().lessor().tell(new Lessor.HandOver(transfer));
     }
 
     @Override

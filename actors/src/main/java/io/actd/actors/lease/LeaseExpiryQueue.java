@@ -1,5 +1,6 @@
 package io.actd.actors.lease;
 
+import com.google.common.collect.Ordering;
 import io.actd.actors.queue.FairQueue;
 import io.actd.statemachine.lease.LeaseTable.LeaseInfo;
 import io.actd.statemachine.operation.Operation.Priority;
@@ -221,6 +222,18 @@ final class LeaseExpiryQueue {
         // Rescheduling dropped the leases that expire within one interval; their last checkpoint stands.
         due.removeIf(lease -> !checkpointSchedule.contains(lease));
         due.addAll(first);
+        return setCheckpoints(due, now);
+    }
+
+    /** Returns up to {@code max} leases to checkpoint before a handover: those with the least share of their TTL left. */
+    List<TrackedLease> checkpointOverdue(long now, int max) {
+        if (checkpointMillis == Long.MAX_VALUE) return List.of();
+        var byShareLeft = Comparator.<TrackedLease>comparingLong(
+                lease -> (lease.ttlEndsAt - now) / Math.max(1, lease.ttlSeconds));
+        return setCheckpoints(new ArrayList<>(Ordering.from(byShareLeft).leastOf(all(), max)), now);
+    }
+
+    private static List<TrackedLease> setCheckpoints(List<TrackedLease> due, long now) {
         // A checkpoint that follows a clear in the log would outlast the renewal that waits for the clear.
         due.removeIf(lease -> !lease.renewals.isEmpty());
         for (var lease : due)

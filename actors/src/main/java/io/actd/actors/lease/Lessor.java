@@ -94,6 +94,9 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
             PendingKeepAlive keepAlive,
             @Nullable EtcdError error) implements Command {}
 
+    /** The leader should record its timers for its successor, and then run {@code transfer}, which must not block. */
+    public record HandOver(Runnable transfer) implements Command {}
+
     /** The linearizable read for this request has completed; {@code error} is null on success. */
     record TimeToLiveChecked(TimeToLive request, @Nullable EtcdError error) implements Command {}
 
@@ -163,6 +166,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
             switch (message) {
                 case Changed changed -> changed.changes().forEach(this::onChange);
                 case Promoted promoted -> onPromoted(promoted.term());
+                case HandOver(var transfer) -> onHandOver(transfer);
                 case Demoted demoted -> onDemoted();
                 case KeepAlive request -> whenLeading(request, () -> requests.onKeepAlive(request));
                 case TimeToLive request -> whenLeading(request, () -> requests.onTimeToLive(request));
@@ -230,6 +234,15 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         if (leadership.term() == term) return;
         if (leadership.isLeader()) onDemoted();
         leadership.promote(term);
+    }
+
+    private void onHandOver(Runnable transfer) {
+        var leases = leadership.leases();
+        var overdue = leases == null
+                ? List.<TrackedLease>of()
+                : leases.checkpointOverdue(leadership.nowMillis(), CHECKPOINTS_PER_TICK);
+        if (!overdue.isEmpty()) proposer.checkpoint(leadership.term(), overdue);
+        transfer.run();
     }
 
     private void onDemoted() {

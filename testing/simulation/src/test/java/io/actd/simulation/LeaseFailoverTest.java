@@ -66,7 +66,7 @@ class LeaseFailoverTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"KILL", "PAUSE"})
     void firstLeaderChangeAfterEachRenewal_restartsTheWholeTtl(Change change) {
         start(3);
         for (int round = 0; round < 2; round++) {
@@ -76,6 +76,19 @@ class LeaseFailoverTest {
             assertTrue(exists(RENEWED));
             cluster.callOnce(cluster.leader(), RpcRequest.of(KEEP_ALIVE));
         }
+    }
+
+    @Test
+    void leaderHandsOver_leaseKeepsItsDeadline() {
+        start(3);
+        cluster.runFor(6);
+
+        changeLeader(Change.TRANSFER);
+        cluster.callOnce(cluster.leader(), RpcRequest.of(KEEP_ALIVE));
+
+        assertFalse(cluster.runUntil(4, () -> !exists(ABANDONED)));
+        assertTrue(cluster.runUntil(3, () -> !exists(ABANDONED)));
+        assertTrue(exists(RENEWED));
     }
 
     @Test
