@@ -131,14 +131,19 @@ final class Failover {
     /** Ends a call that this member cannot serve, provided that {@code claim} then returns true. */
     void check(Call call, BooleanSupplier claim) {
         var obstacle = obstacle(call);
-        int patience = call.isLongLived() ? Fitness.MAX_LEADERLESS_TIMEOUTS : 1; // spec MD-2, W-29
-        boolean lacksLeader = call.caller().requireLeader()
-                && fitness().leaderlessTimeouts() >= patience
-                && !member.status().hasLeader();
+        boolean lacksLeader = call.caller().requireLeader() && !member.status().hasLeader() && isElectionOverdue(call);
         boolean ends = lacksLeader || (obstacle != null && (moves(call, obstacle) || isStoreUnusable(obstacle)));
         if (!ends || !claim.getAsBoolean()) return;
         if (lacksLeader) call.fail(EtcdError.NO_LEADER);
         else refuse(call, Objects.requireNonNull(obstacle));
+    }
+
+    /** Returns whether a call that requires a leader has waited long enough for one (spec MD-2, W-29). */
+    private boolean isElectionOverdue(Call call) {
+        var fitness = fitness();
+        if (call.isLongLived()) return fitness.leaderlessTimeouts() == Fitness.MAX_LEADERLESS_TIMEOUTS;
+        return fitness.leaderlessTimeouts() > 0
+                || (fitness.has(Problem.CUT_OFF) && call.caller().type() != ClientType.ETCD_GO);
     }
 
     /** Ends a call that has had no effect, because of a problem that has an error. */

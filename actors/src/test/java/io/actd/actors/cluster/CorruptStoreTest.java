@@ -301,17 +301,17 @@ class CorruptStoreTest {
         try (var cluster = TestCluster.ofThree(dir)) {
             var lagging = cluster.follower();
             var damaged = cluster.without(lagging);
-            cluster.network.drop(message -> isAppendTo(lagging, message) || message instanceof PeerMessage.Query);
+            cluster.network.drop(message -> isAppendTo(lagging, message) || message instanceof PeerMessage.Alive);
             for (var member : damaged) {
                 ok(member.put("k", "v"));
                 member.api().state().store().damage().reportTableDamage("a test says so");
             }
             var responses = new AtomicInteger();
             cluster.network.drop(message -> {
-                if (message instanceof PeerMessage.QueryResponse) responses.incrementAndGet();
+                if (message instanceof PeerMessage.Alive) responses.incrementAndGet();
                 return isAppendTo(lagging, message);
             });
-            TestCluster.await("they have asked repeatedly", () -> responses.get() > 12);
+            TestCluster.await("they have reported repeatedly", () -> responses.get() > 36);
             for (var member : damaged) assertFalse(member.isCorrupt());
         }
     }
@@ -359,13 +359,12 @@ class CorruptStoreTest {
     @Test
     void allMembersFindADamagedTable_noneGivesUpItsStore() {
         try (var cluster = TestCluster.ofThree(dir)) {
-            cluster.network.drop(message -> message instanceof PeerMessage.Query);
+            cluster.network.drop(message -> message instanceof PeerMessage.Alive);
             for (var member : cluster.all())
                 member.api().state().store().damage().reportTableDamage("a test says so");
             var responses = new AtomicInteger();
-            cluster.network.drop(
-                    message -> message instanceof PeerMessage.QueryResponse && responses.incrementAndGet() < 0);
-            TestCluster.await("they have asked each other repeatedly", () -> responses.get() > 18);
+            cluster.network.drop(message -> message instanceof PeerMessage.Alive && responses.incrementAndGet() < 0);
+            TestCluster.await("they have reported repeatedly", () -> responses.get() > 36);
             for (var member : cluster.all()) ok(member.put("k", "v"));
         }
     }

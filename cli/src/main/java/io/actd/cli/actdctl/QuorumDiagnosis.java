@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  */
 record QuorumDiagnosis(RpcClient.Settings settings) {
     private static final Pattern SYMPTOM = Pattern.compile(
-            "^(?!cannot reach).*(deadline exceeded|request timed out|no leader|leader changed|unhealthy cluster)");
+            "^(?!cannot reach).*(deadline exceeded|request timed out|no leader|reach a leader|leader changed|unhealthy cluster)");
 
     private enum State {
         HAS_LEADER("has a leader"),

@@ -81,6 +81,7 @@ public final class EtcdClient implements AutoCloseable {
         URI address = URI.create(endpoint.contains("://") ? endpoint : "http://" + endpoint);
         var builder = NettyChannelBuilder.forAddress(new InetSocketAddress(address.getHost(), address.getPort()))
                 .disableRetry()
+                .userAgent("testkit") // it knows one member, so it waits there instead of being sent away
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES);
         if (address.getScheme().equals("http")) builder.usePlaintext();
         else builder.sslContext(Certificates.GRPC_CONTEXT);

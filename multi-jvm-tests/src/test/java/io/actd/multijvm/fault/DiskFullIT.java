@@ -11,8 +11,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("soak")
 class DiskFullIT {
-    /** MiB: less than the 56 that LevelDB keeps free plus the 50 that the test writes. */
-    private static final int SOON_FULL = 90;
+    /** MiB: less than the 50 that the test writes. */
+    private static final int SOON_FULL = 40;
 
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
