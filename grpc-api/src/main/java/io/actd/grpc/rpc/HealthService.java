@@ -19,7 +19,7 @@ import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.StreamOperation;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
@@ -77,7 +77,8 @@ record HealthService(RequestProcessor processor, Caller caller, BooleanSupplier 
     }
 
     /** Fails on a manual learner so that clients avoid such a member. */
-    private record Report(Message request, HealthService health) implements Procedure, StreamOperation {
+    private record Report(Message request, HealthService health)
+            implements Procedure, StreamOperation, SimpleOperation {
 
         @Override
         public Policy policy() {
@@ -85,15 +86,7 @@ record HealthService(RequestProcessor processor, Caller caller, BooleanSupplier 
         }
 
         @Override
-        public void validate(RequestLimits limits) {}
-
-        @Override
         public void authorize(Permissions caller, State state) {}
-
-        @Override
-        public Cost cost(State state) {
-            return Cost.LOOKUP;
-        }
 
         @Override
         public boolean isEndless() {

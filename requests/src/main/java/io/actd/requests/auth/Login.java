@@ -6,24 +6,16 @@ import io.actd.requests.Call;
 import io.actd.requests.Procedure;
 import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletionStage;
 
-/** An operation that exchanges a password for a token. */
-public interface Login extends Procedure {
-    @Override
-    default void validate(RequestLimits limits) {}
+/** Exchanges a password for a token. Passwords are checked on their own threads, and tokens have their own budget. */
+public interface Login extends Procedure, SimpleOperation {
 
     /** Anybody may try, even with an expired token. */
     @Override
     default void authorize(Permissions caller, State state) {}
-
-    /** Passwords are checked on their own threads, and tokens have their own budget. */
-    @Override
-    default Cost cost(State state) {
-        return Cost.LOOKUP;
-    }
 
     /** Throws, or returns a stage that fails, unless the user has this password in {@code auth}. */
     static CompletionStage<Void> checkPassword(String name, String password, AuthState auth, Call call) {

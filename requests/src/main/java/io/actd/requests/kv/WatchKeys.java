@@ -9,14 +9,17 @@ import io.actd.requests.PushStage;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.StreamOperation;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** One request of a watch stream (spec watch.md). By itself, it opens a stream with that one request. */
-public record WatchKeys(WatchRequest request) implements StreamOperation {
+/**
+ * One request of a watch stream (spec watch.md). By itself, it opens a stream with that one request. The stream actor
+ * cancels an invalid watch.
+ */
+public record WatchKeys(WatchRequest request) implements StreamOperation, SimpleOperation {
     /** Returns the request that creates this watch. */
     public static WatchKeys of(WatchCreateRequest.Builder create) {
         return new WatchKeys(WatchRequest.newBuilder().setCreateRequest(create).build());
@@ -45,19 +48,10 @@ public record WatchKeys(WatchRequest request) implements StreamOperation {
         return Policy.read(Priority.NORMAL, audit, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
     }
 
-    /** The stream actor cancels an invalid watch. */
-    @Override
-    public void validate(RequestLimits limits) {}
-
     @Override
     public void authorize(Permissions caller, State state) {
         var create = request.getCreateRequest();
         caller.requireRead(KeyRange.of(create.getKey(), create.getRangeEnd()));
-    }
-
-    @Override
-    public Cost cost(State state) {
-        return Cost.LOOKUP;
     }
 
     @Override

@@ -13,7 +13,7 @@ import io.actd.requests.ResponseBody;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.Operation.Consistency;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -21,7 +21,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Flow;
 
 /** Renews a lease (spec L-10 to L-14). */
-public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure {
+public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure, SimpleOperation {
     /** The permissions for more keys than this are checked on a pool. */
     private static final int MAX_INLINE_KEYS = 64;
 
@@ -37,18 +37,10 @@ public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure
     }
 
     @Override
-    public void validate(RequestLimits limits) {}
-
-    @Override
     public void authorize(Permissions caller, State state) {
         if (caller.isRoot()) return;
         for (var key : firstKeys(state)) caller.requireWrite(KeyRange.of(key, ByteString.EMPTY));
         caller.requireUser();
-    }
-
-    @Override
-    public Cost cost(State state) {
-        return Cost.LOOKUP;
     }
 
     @Override

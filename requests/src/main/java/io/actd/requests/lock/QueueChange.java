@@ -25,18 +25,12 @@ import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletionStage;
 
 /** A change to the queue of a lock or an election. It consists of commands, each of which is validated and has its own cost. */
-public interface QueueChange extends Procedure {
-    @Override
-    default void validate(RequestLimits limits) {}
-
-    @Override
-    default Cost cost(State state) {
-        return Cost.LOOKUP;
-    }
+public interface QueueChange extends Procedure, SimpleOperation {
 
     /** Without a lease, each attempt is granted a new one. */
     private static Policy putsKey(long lease) {

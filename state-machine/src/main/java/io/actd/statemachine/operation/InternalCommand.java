@@ -3,21 +3,13 @@ package io.actd.statemachine.operation;
 import io.actd.protocol.Feature;
 
 /** A command that no client can send: only the code of a member builds it. It adds nothing to the state, and ignores alarms. */
-public interface InternalCommand extends Command {
+public interface InternalCommand extends Command, SimpleOperation {
     @Override
     default Policy policy() {
         return Policy.write(Priority.ADMIN, AuditKind.ADMIN, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
     }
 
-    @Override
-    default void validate(RequestLimits limits) {}
-
     /** In etcd's logs, these commands name no user. */
     @Override
     default void authorize(Permissions caller, State state) {}
-
-    @Override
-    default Cost cost(State state) {
-        return Cost.LOOKUP;
-    }
 }

@@ -1,17 +1,10 @@
 package io.actd.statemachine.operation;
 
-/** An operation that any authenticated user may call. Unless it says otherwise, every request is valid and costs only a lookup. */
-public interface UserOperation extends Operation {
-    @Override
-    default void validate(RequestLimits limits) {}
+/** An operation that any authenticated user may call. */
+public interface UserOperation extends SimpleOperation {
 
     @Override
     default void authorize(Permissions caller, State state) {
         caller.requireUser();
-    }
-
-    @Override
-    default Cost cost(State state) {
-        return Cost.LOOKUP;
     }
 }

@@ -1,0 +1,12 @@
+package io.actd.statemachine.operation;
+
+/** An operation for which every request is valid and costs only a lookup, unless it says otherwise. */
+public interface SimpleOperation extends Operation {
+    @Override
+    default void validate(RequestLimits limits) {}
+
+    @Override
+    default Cost cost(State state) {
+        return Cost.LOOKUP;
+    }
+}
