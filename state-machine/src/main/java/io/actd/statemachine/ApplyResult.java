@@ -2,7 +2,6 @@ package io.actd.statemachine;
 
 import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.Outcome;
-import io.actd.raft.Membership;
 import io.actd.statemachine.lease.LeaseChange;
 import io.actd.statemachine.range.DeferredResponse;
 import java.util.List;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param deferred the complete response if it has key-values, which {@code outcome} never contains; otherwise null
  * @param events the changes to the key space, null if the revision did not advance
  * @param leaseChanges for the lessor's timers, in order
- * @param membership the new membership, null if it is unchanged
  * @param compacted whether a compaction was accepted, whose physical part must now be run
  * @param op the operation's name as in spec operations.md §8.1, such as {@code Put}; empty if it is not counted
  */
@@ -26,9 +24,8 @@ public record ApplyResult(
         @Nullable DeferredResponse deferred,
         @Nullable RevisionEvents events,
         List<LeaseChange> leaseChanges,
-        @Nullable Membership membership,
         boolean compacted,
         String op) {
     /** The result of an entry that no request waits for and that has no effect outside the state machine. */
-    static final ApplyResult NONE = new ApplyResult(0, null, null, null, List.of(), null, false, "");
+    static final ApplyResult NONE = new ApplyResult(0, null, null, null, List.of(), false, "");
 }

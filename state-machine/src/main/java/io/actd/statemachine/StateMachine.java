@@ -327,10 +327,9 @@ public final class StateMachine implements AutoCloseable {
         return execute(change.getId(), 0, "", () -> state.apply(evaluator.evaluate(change, state)));
     }
 
-    /** Observes what a command does to leases, members and history, so that it need not report that. */
+    /** Observes what a command does to leases and history, so that it need not report that. */
     private ApplyResult execute(long requestId, int clientHash, String name, Supplier<Operation.Result> command) {
         var state = current;
-        var members = state.cluster.membership();
         long compacted = state.store.compactedRevision();
         try {
             var result = command.get();
@@ -340,13 +339,12 @@ public final class StateMachine implements AutoCloseable {
                     result.deferred(),
                     result.events(),
                     state.leases.commit(clientHash),
-                    members.equals(membership()) ? null : membership(),
                     state.store.compactedRevision() != compacted,
                     name);
 
         } catch (RequestException e) {
             return new ApplyResult(
-                    requestId, requestId == 0 ? null : e.toFailure(), null, null, List.of(), null, false, name);
+                    requestId, requestId == 0 ? null : e.toFailure(), null, null, List.of(), false, name);
         }
     }
 

@@ -129,7 +129,6 @@ public final class StateMachineFixture implements AutoCloseable {
                 null,
                 applied.events(),
                 applied.leaseChanges(),
-                applied.membership(),
                 applied.compacted(),
                 applied.op());
     }

@@ -82,16 +82,16 @@ class ManagedCommandsTest {
         assertEquals(Map.of(), managed().getZonesMap());
         assertEquals(EtcdError.MEMBER_DRAINED, errorOf(join(member(4).setID(44), 0)));
         drain("m4", true);
-        assertEquals(Set.of(44L), join(member(4).setID(44), 0).membership().learners());
+        join(member(4).setID(44), 0);
+        assertEquals(Set.of(44L), machine.state().membership().learners());
     }
 
     @Test
     void joinWithTheNameOrUrlOfAMember_mustReplaceIt() {
         assertEquals(EtcdError.MEMBER_EXISTS, errorOf(join(member(4).setName("m3"), 0)));
         assertEquals(EtcdError.PEER_URL_EXISTS, errorOf(join(member(3).setID(4).setName("m4"), 0)));
-        assertEquals(
-                Membership.of(Set.of(1L, 2L), Set.of(4L)),
-                join(member(3).setID(4), 3).membership());
+        join(member(3).setID(4), 3);
+        assertEquals(Membership.of(Set.of(1L, 2L), Set.of(4L)), machine.state().membership());
     }
 
     @Test

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.actd.protocol.auth.Permission;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 record KeyRanges(List<Interval> intervals) {
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
+    private static final Comparator<Interval> BY_START = Comparator.comparing(Interval::start, Arrays::compareUnsigned);
 
     /** {@code end} is exclusive, and null for no upper bound. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -23,7 +26,7 @@ record KeyRanges(List<Interval> intervals) {
         for (var one : permissions) {
             given.add(new Interval(one.getKey().toByteArray(), end(one.getKey(), one.getRangeEnd())));
         }
-        given.sort((a, b) -> Arrays.compareUnsigned(a.start, b.start));
+        given.sort(BY_START);
         var merged = new ArrayList<Interval>();
         for (var next : given) {
             var last = merged.isEmpty() ? null : merged.getLast();
@@ -60,14 +63,9 @@ record KeyRanges(List<Interval> intervals) {
     }
 
     private @Nullable Interval lastNotAfter(byte[] key) {
-        int low = 0;
-        int high = intervals.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (Arrays.compareUnsigned(intervals.get(middle).start, key) <= 0) low = middle + 1;
-            else high = middle;
-        }
-        return low == 0 ? null : intervals.get(low - 1);
+        int found = Collections.binarySearch(intervals, new Interval(key, null), BY_START);
+        int last = found >= 0 ? found : -found - 2;
+        return last < 0 ? null : intervals.get(last);
     }
 
     /** Returns the exclusive end of a range as in spec K-1 to K-3. For a single key, that is its successor. */

@@ -2,6 +2,7 @@ package io.actd.statemachine.snapshot;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.Bucket;
@@ -16,12 +17,8 @@ import io.actd.statemachine.OpenReaders;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.cluster.EtcdRecords;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
@@ -56,10 +53,14 @@ public final class BoltSnapshot implements OpenReaders.Reader {
 
     private final Backend.View view;
     private final List<NamedBucket> buckets;
-    private final ChunkBuffer chunks = new ChunkBuffer();
+    private final ByteString.Output output = ByteString.newOutput(CHUNK_BYTES);
     private final Hasher sha256 = Hashing.sha256().newHasher();
     private final BoltWriter writer;
     private final long sizeBytes;
+
+    /** The bytes that were taken from the output, but not yet returned. */
+    private ByteString unsent = ByteString.EMPTY;
+
     private long sentBytes;
     private int nextBucket;
     private Backend.@Nullable Cursor records;
@@ -67,43 +68,12 @@ public final class BoltSnapshot implements OpenReaders.Reader {
     private boolean finished;
     private boolean closed;
 
-    /** Holds the bytes that were written but not yet returned. */
-    private static final class ChunkBuffer extends OutputStream {
-        private final Deque<byte[]> full = new ArrayDeque<>();
-        private byte[] last = new byte[CHUNK_BYTES];
-        private int lastBytes;
-
-        @Override
-        public void write(int b) {
-            write(new byte[] {(byte) b}, 0, 1);
-        }
-
-        @Override
-        public void write(byte[] bytes, int from, int length) {
-            for (int at = from; at < from + length; ) {
-                int some = Math.min(CHUNK_BYTES - lastBytes, from + length - at);
-                System.arraycopy(bytes, at, last, lastBytes, some);
-                lastBytes += some;
-                at += some;
-                if (lastBytes == CHUNK_BYTES) flush();
-            }
-        }
-
-        @Override
-        public void flush() {
-            if (lastBytes == 0) return;
-            full.add(lastBytes == CHUNK_BYTES ? last : Arrays.copyOf(last, lastBytes));
-            last = new byte[CHUNK_BYTES];
-            lastBytes = 0;
-        }
-    }
-
     private BoltSnapshot(StoreSpace.FlushedView store, List<NamedBucket> buckets) throws IOException {
         this.buckets = buckets;
         this.view = store.view();
         long pages = otherPages() + BoltWriter.maxPages(store.maxRecords(), store.maxBytes(), MAX_REVISION_KEY_BYTES);
         this.sizeBytes = pages * BoltWriter.PAGE_BYTES;
-        this.writer = new BoltWriter(chunks, pages);
+        this.writer = new BoltWriter(output, pages);
     }
 
     /** Starts a snapshot of the records that are flushed so far. It includes actd's own buckets, which etcd ignores. */
@@ -211,15 +181,18 @@ public final class BoltSnapshot implements OpenReaders.Reader {
         if (finished) return null;
         if (closed) throw new BackendClosedException(); // null would pass a truncated file off as complete
         try {
-            while (chunks.full.isEmpty() && !written) writeMore();
+            while (unsent.size() + output.size() < CHUNK_BYTES && !written) writeMore();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        var bytes = chunks.full.poll();
-        if (bytes == null) {
+        unsent = unsent.concat(output.toByteString());
+        output.reset();
+        if (unsent.isEmpty()) {
             finished = true;
             return new Chunk(sha256.hash().asBytes(), 0);
         }
+        var bytes = unsent.substring(0, Math.min(CHUNK_BYTES, unsent.size())).toByteArray();
+        unsent = unsent.substring(bytes.length);
         sha256.putBytes(bytes);
         sentBytes += bytes.length;
         return new Chunk(bytes, sizeBytes - sentBytes);
@@ -233,7 +206,6 @@ public final class BoltSnapshot implements OpenReaders.Reader {
                 writer.bucket(RecordCodec.utf8(named.name()));
                 records = view.scan(named.bucket(), FIRST, null);
             } else if (writer.finish()) {
-                chunks.flush();
                 written = true;
             }
         } else if (current.next()) {

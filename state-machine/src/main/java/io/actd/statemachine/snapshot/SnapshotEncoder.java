@@ -92,13 +92,11 @@ public final class SnapshotEncoder implements AutoCloseable {
 
     /** Takes ownership of the view. */
     static SnapshotEncoder of(Backend.View view, long clusterId, int chunkBytes) {
-        boolean started = false;
         try {
-            var encoder = new SnapshotEncoder(view, clusterId, chunkBytes);
-            started = true;
-            return encoder;
-        } finally {
-            if (!started) view.close();
+            return new SnapshotEncoder(view, clusterId, chunkBytes);
+        } catch (Throwable e) {
+            view.close();
+            throw e;
         }
     }
 

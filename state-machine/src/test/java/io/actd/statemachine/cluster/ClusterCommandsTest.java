@@ -68,7 +68,6 @@ class ClusterCommandsTest {
         var first = machine.results().get(0);
         assertEquals(0, first.requestId());
         assertNull(first.outcome());
-        assertEquals(Membership.of(Set.of(1L), Set.of()), first.membership());
         assertEquals(
                 Membership.of(Set.of(1L, 2L, BIG), Set.of()), machine.state().membership());
         assertEquals(
@@ -90,8 +89,10 @@ class ClusterCommandsTest {
                 EtcdError.TOO_MANY_LEARNERS,
                 errorOf(machine.change(
                         ConfChanges.add(51, member(5).setIsLearner(true).build(), 0))));
-        var promoted = machine.change(ConfChanges.promote(52, 4));
-        assertEquals(Membership.of(Set.of(1L, 2L, 4L, BIG), Set.of()), promoted.membership());
+        machine.change(ConfChanges.promote(52, 4));
+        assertEquals(
+                Membership.of(Set.of(1L, 2L, 4L, BIG), Set.of()),
+                machine.state().membership());
         assertEquals(List.of("http://m4:2380"), find(4).getPeerURLsList(), "FM-20: nothing else changes");
         assertEquals(EtcdError.MEMBER_NOT_LEARNER, errorOf(machine.change(ConfChanges.promote(53, 4))));
         assertEquals(EtcdError.MEMBER_NOT_FOUND, errorOf(machine.change(ConfChanges.promote(54, 404))));
@@ -106,13 +107,15 @@ class ClusterCommandsTest {
         var taken = Member.newBuilder().setID(5).addPeerURLs("http://m2:2380").build();
         var applied = machine.change(ConfChanges.add(51, taken, 0));
         assertEquals(EtcdError.PEER_URL_EXISTS, errorOf(applied));
-        assertNull(applied.membership());
+        assertEquals(
+                Membership.of(Set.of(1L, 2L, BIG), Set.of()), machine.state().membership());
     }
 
     @Test
     void update_changesOnlyPeerUrls() { // spec M-9
-        var applied = machine.change(ConfChanges.update(50, 2, List.of("http://new:1")));
-        assertNull(applied.membership());
+        machine.change(ConfChanges.update(50, 2, List.of("http://new:1")));
+        assertEquals(
+                Membership.of(Set.of(1L, 2L, BIG), Set.of()), machine.state().membership());
         assertEquals(List.of("http://new:1"), find(2).getPeerURLsList());
         assertEquals("n2", find(2).getName());
         machine.change(ConfChanges.update(51, 2, List.of("http://new:1")));
@@ -125,8 +128,8 @@ class ClusterCommandsTest {
 
     @Test
     void removedMember_cannotBeAddedAgain() { // spec H-7, M-8
-        var applied = machine.change(ConfChanges.remove(50, BIG));
-        assertEquals(Membership.of(Set.of(1L, 2L), Set.of()), applied.membership());
+        machine.change(ConfChanges.remove(50, BIG));
+        assertEquals(Membership.of(Set.of(1L, 2L), Set.of()), machine.state().membership());
         assertTrue(machine.state().members().wasRemoved(BIG));
         assertEquals(EtcdError.MEMBER_NOT_FOUND, errorOf(machine.change(ConfChanges.remove(51, BIG))));
         assertEquals(
