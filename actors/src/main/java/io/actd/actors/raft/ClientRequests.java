@@ -4,7 +4,6 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.actd.actors.api.MemberCounter;
 import io.actd.actors.api.RaftStatus;
-import io.actd.actors.api.ReadTask;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.protocol.EtcdError;
@@ -38,7 +37,7 @@ final class ClientRequests {
     /** The IDs of the requests that wait for a leadership transfer, by its target. */
     private final ListMultimap<Long, Long> transfers = ArrayListMultimap.create();
 
-    private final ReadQueue reads = new ReadQueue();
+    final ReadQueue reads = new ReadQueue();
     private final TimeoutClassifier timeouts;
 
     ClientRequests(RaftNodeDependencies dependencies) {
@@ -53,20 +52,6 @@ final class ClientRequests {
     }
 
     // ---- submitting
-
-    /** Takes the batched proposals; null if there are none. */
-    @Nullable
-    Event takeProposals(long term) {
-        var proposals = batcher.takeProposals(term);
-        return proposals.isEmpty() ? null : new Event.Propose(Entry.Type.NORMAL, proposals);
-    }
-
-    /** Takes the batched reads; null if there are none. */
-    @Nullable
-    Event takeReads() {
-        var batch = batcher.takeReads();
-        return batch.isEmpty() ? null : new Event.ReadIndex(reads.register(batch));
-    }
 
     void addConfChange(RaftNode.ChangeMembers change) {
         int maxLearners = dependencies.config().reconfiguration().maxLearners();
@@ -85,18 +70,6 @@ final class ClientRequests {
     /** Proposes again the commands that were lost with leaders of earlier terms (§8), which is now certain. */
     void onTermStarted(long term) {
         pending.takeLostBefore(term).forEach(batcher::add);
-    }
-
-    // ---- reads
-
-    /** Returns the reads of a batch whose read index is known; empty if they have expired. */
-    List<ReadTask> takeReadyReads(long readId) {
-        return reads.takeReady(readId);
-    }
-
-    /** Retries the reads with the next leader, whereas etcd fails them (spec RG-3). */
-    void onReadDropped(long readId) {
-        reads.takeDropped(readId).forEach(batcher::add);
     }
 
     // ---- leadership transfers (spec MT-12)
@@ -198,7 +171,7 @@ final class ClientRequests {
 
         int slowReads = reads.countSlow(now - SLOW_READ_NANOS);
         for (int i = 0; i < slowReads; i++) dependencies.metrics().slowReadIndex();
-        int lateReads = reads.expire(deadline, EtcdError.TIMEOUT) + batcher.expireReads(deadline, EtcdError.TIMEOUT);
+        int lateReads = reads.expire(deadline, EtcdError.TIMEOUT);
         dependencies.metrics().count(MemberCounter.READ_INDEXES_FAILED, lateReads);
         int proposals = changes.expire(deadline, status.hasLeader() ? EtcdError.TIMEOUT : EtcdError.DEADLINE_EXCEEDED);
         // Proposals that never reached the Raft core will not be applied (spec LM-1). All others still may be.

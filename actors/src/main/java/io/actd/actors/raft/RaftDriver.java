@@ -53,7 +53,7 @@ final class RaftDriver {
     private long awaitedIndex = Long.MAX_VALUE;
 
     private @Nullable Raft raft;
-    private RoleBehavior role;
+    private RoleBehavior role; private boolean batchScheduled;
     private RaftStatus status = RaftStatus.STARTING;
 
     RaftDriver(
@@ -119,7 +119,7 @@ final class RaftDriver {
     void on(RaftNode.Shared command) {
         switch (command) {
             case RaftNode.Receive receive -> onReceive(receive.message());
-            case RaftNode.Read read -> batcher().add(read);
+            case RaftNode.Read read -> requests.reads.add(read);
             case RaftNode.ProposalsRejected rejected -> requests.onRejectedByLeader(rejected.rejection());
             case RaftNode.PeerUnreachable unreachable -> feed(new Event.PeerUnreachable(unreachable.peer()));
             case RaftNode.PeerDown(var down) -> onPeerDown(down);
@@ -238,15 +238,14 @@ final class RaftDriver {
 
     /** Returns the behavior for the next message. The batched requests are submitted after the messages that are now in the mailbox. */
     RoleBehavior next() {
-        if (status().hasLeader() && batcher().scheduleBatch()) context.getSelf().tell(RaftNode.SubmitBatch.INSTANCE);
+        if (status().hasLeader() && !batchScheduled && (batcher().hasBatch() || requests.reads.hasBatch())) { batchScheduled = true; context.getSelf().tell(RaftNode.SubmitBatch.INSTANCE); }
         return role;
     }
 
     private void submitBatch() {
-        batcher().onBatchStarted();
+        batchScheduled = false;
         if (!status().hasLeader()) return;
-        feed(requests.takeProposals(status().term()));
-        feed(requests.takeReads());
+        if (batcher().hasBatch()) feed(new Event.Propose(Entry.Type.NORMAL, batcher().takeProposals(status.term()))); if (requests.reads.hasBatch()) feed(requests.reads.takeBatch());
     }
 
     private void onProposeInTerm(RaftNode.ProposeInTerm propose) {

@@ -148,7 +148,7 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
                 return onRecovered(recovered);
             }
             case Propose propose -> driver.batcher().hold(propose.command());
-            case Read read -> driver.batcher().add(read);
+            case Read read -> driver.requests.reads.add(read);
             case ChangeMembers change -> driver.onChangeMembers(change);
             case TransferLeadership transfer -> driver.onTransferLeadership(transfer);
             // Peers resend their messages, and nothing else can arrive before the WAL is recovered.

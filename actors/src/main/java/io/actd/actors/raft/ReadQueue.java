@@ -1,7 +1,9 @@
 package io.actd.actors.raft;
 
+import com.google.common.collect.Lists;
 import io.actd.actors.api.ReadTask;
 import io.actd.protocol.EtcdError;
+import io.actd.raft.Event;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,27 +23,35 @@ final class ReadQueue {
     }
 
     private final Map<Long, Batch> pending = new HashMap<>();
+    private List<RaftNode.Read> batched = new ArrayList<>();
     private long lastReadId;
 
-    /** Registers a batch and returns its id. */
-    long register(List<RaftNode.Read> reads) {
-        pending.put(++lastReadId, new Batch(reads));
-        return lastReadId;
+    /** Adds a read to the next batch. */
+    void add(RaftNode.Read read) {
+        batched.add(read);
+    }
+
+    boolean hasBatch() {
+        return !batched.isEmpty();
+    }
+
+    /** Closes the batch, and returns the event that asks for its read index. */
+    Event takeBatch() {
+        pending.put(++lastReadId, new Batch(batched));
+        batched = new ArrayList<>(batched.size());
+        return new Event.ReadIndex(lastReadId);
     }
 
     /** Removes a batch whose read index is known and returns its tasks; empty if they have expired meanwhile. */
     List<ReadTask> takeReady(long readId) {
         var batch = pending.remove(readId);
-        if (batch == null) return List.of();
-        var tasks = new ArrayList<ReadTask>(batch.reads.size());
-        for (var read : batch.reads) tasks.add(read.task());
-        return tasks;
+        return batch == null ? List.of() : Lists.transform(batch.reads, RaftNode.Read::task);
     }
 
-    /** Removes a batch that the Raft core dropped and returns its reads. */
-    List<RaftNode.Read> takeDropped(long readId) {
+    /** Retries a batch that the Raft core dropped with the next leader, whereas etcd fails it (spec RG-3). */
+    void onDropped(long readId) {
         var batch = pending.remove(readId);
-        return batch == null ? List.of() : batch.reads;
+        if (batch != null) batched.addAll(batch.reads);
     }
 
     /** Counts the batches received before {@code cutoffNanos}; each is counted only once. */
@@ -60,10 +70,10 @@ final class ReadQueue {
         int expired = 0;
         for (var batch : pending.values()) expired += expire(batch.reads, cutoffNanos, error);
         pending.values().removeIf(batch -> batch.reads.isEmpty());
-        return expired;
+        return expired + expire(batched, cutoffNanos, error);
     }
 
-    static int expire(List<RaftNode.Read> reads, long cutoffNanos, EtcdError error) {
+    private static int expire(List<RaftNode.Read> reads, long cutoffNanos, EtcdError error) {
         int before = reads.size();
         reads.removeIf(read -> {
             boolean late = read.receivedNanos() - cutoffNanos < 0;

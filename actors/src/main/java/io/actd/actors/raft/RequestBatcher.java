@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Batches client requests for the Raft core: requests that are in the mailbox together form one batch. While no leader
+ * Batches proposals for the Raft core: those that are in the mailbox together form one batch. While no leader
  * is known, up to {@link #MAX_HELD} proposals are held.
  */
 final class RequestBatcher {
@@ -19,9 +19,7 @@ final class RequestBatcher {
 
     private final PendingResponses pending;
     private final MemberMetrics metrics;
-    private boolean batchScheduled;
     private List<Payload> proposals = new ArrayList<>();
-    private List<RaftNode.Read> reads = new ArrayList<>();
 
     /** Proposals to add to the batch on the next tick. */
     private final List<CommandPayload> deferred = new ArrayList<>();
@@ -33,10 +31,6 @@ final class RequestBatcher {
 
     void add(CommandPayload command) {
         proposals.add(command);
-    }
-
-    void add(RaftNode.Read read) {
-        reads.add(read);
     }
 
     /** Holds a proposal until a leader is known (spec LM-1). */
@@ -75,13 +69,6 @@ final class RequestBatcher {
         return taken;
     }
 
-    /** Removes and returns the batched reads. */
-    List<RaftNode.Read> takeReads() {
-        var taken = reads;
-        reads = new ArrayList<>(taken.size());
-        return taken;
-    }
-
     /**
      * Fails the batched proposals received before {@code cutoffNanos}, which are then never submitted. Returns their
      * number.
@@ -93,19 +80,7 @@ final class RequestBatcher {
         return before - proposals.size();
     }
 
-    /** Fails the batched reads received before {@code cutoffNanos} and returns their number. */
-    int expireReads(long cutoffNanos, EtcdError error) {
-        return ReadQueue.expire(reads, cutoffNanos, error);
-    }
-
-    /** Marks a batch as scheduled. Returns false if there are no requests or a batch is already scheduled. */
-    boolean scheduleBatch() {
-        if (batchScheduled || (proposals.isEmpty() && reads.isEmpty())) return false;
-        batchScheduled = true;
-        return true;
-    }
-
-    void onBatchStarted() {
-        batchScheduled = false;
+    boolean hasBatch() {
+        return !proposals.isEmpty();
     }
 }

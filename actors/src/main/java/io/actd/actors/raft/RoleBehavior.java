@@ -51,7 +51,7 @@ abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Com
             case Effect.Send send -> send(send.message());
             case Effect.Commit commit -> apply(commit.entries());
             case Effect.ReadReady ready -> runReads(ready, task -> false);
-            case Effect.ReadDropped dropped -> driver.requests.onReadDropped(dropped.readId());
+            case Effect.ReadDropped dropped -> driver.requests.reads.onDropped(dropped.readId());
             case Effect.ProposalDropped dropped ->
                 driver.requests.onProposalDropped(dropped, driver.status().term());
 
@@ -69,7 +69,7 @@ abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Com
 
     /** Runs the reads once their index is applied, and at once those that no unapplied entry affects. */
     final void runReads(Effect.ReadReady ready, Predicate<ReadTask> isUnaffected) {
-        var tasks = driver.requests.takeReadyReads(ready.readId());
+        var tasks = driver.requests.reads.takeReady(ready.readId());
         if (tasks.isEmpty()) return;
         if (dependencies.state().appliedIndex() >= ready.readIndex()) {
             dependencies.applier().readExecutor().runAll(tasks);
