@@ -164,7 +164,7 @@ final class MemberActors {
                 raftNode, watchHub, lessor, flusher, forwarder, statuses, queries, peerList));
         this.corruptionChecker =
                 spawnRestarting(corruptionChecker(), "corruption-checker", CorruptionChecker.dispatcher());
-        Runnable checkStore = () -> raftNode.tell(new RaftNode.ToApplier(Applier.CheckStore.INSTANCE));
+        Runnable checkStore = () -> raftNode.tell(new RaftNode.ToApplier(new Applier.CheckStore()));
         var repairs = new StoreRepairer.Dependencies(
                 facade, peers, environment, config.electionTimeout(), checkStore, this::onMeasured);
         this.repairer = spawnRestarting(StoreRepairer.create(repairs), "store-repairer", StoreRepairer.dispatcher());

@@ -465,7 +465,7 @@ final class MemberFacade implements MemberApi {
     @Override
     public CompletionStage<Done> afterFlush() {
         long index = state().appliedIndex();
-        actors().raftNode().tell(new RaftNode.ToApplier(Applier.FlushDue.INSTANCE));
+        actors().raftNode().tell(new RaftNode.ToApplier(new Applier.FlushDue()));
         return ask(actors().flusher(), replyTo -> new StoreFlusher.AfterFlush(index, replyTo));
     }
 

@@ -73,9 +73,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     public record Install(ReceivedSnapshot snapshot) implements Command {}
 
     /** Frees the key index, to make room for that of a snapshot. Nothing is applied or flushed until {@link Install}. */
-    public enum ReleaseIndex implements Command {
-        INSTANCE
-    }
+    public record ReleaseIndex() implements Command {}
 
     /** Run these reads once {@code index} is applied. */
     public record ReadAt(long index, List<ReadTask> reads) implements Command {}
@@ -83,24 +81,16 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     private record StoreFlushed(SnapshotMetadata snapshot) implements Command {}
 
     /** The damaged record that the next entry needs may be repaired by now. */
-    private enum Retry implements Command {
-        INSTANCE
-    }
+    private record Retry() implements Command {}
 
     /** Another thread may have marked the store as corrupt, or may have undone that. */
-    public enum CheckStore implements Command {
-        INSTANCE
-    }
+    public record CheckStore() implements Command {}
 
     /** Flushes the entries that are applied so far. */
-    public enum FlushDue implements Command {
-        INSTANCE
-    }
+    public record FlushDue() implements Command {}
 
     /** The response to {@link AwaitPersisted}. */
-    public enum Persisted implements Command {
-        INSTANCE
-    }
+    public record Persisted() implements Command {}
 
     /** Reports to the {@code RaftNode}. */
     public sealed interface Report {}
@@ -268,14 +258,14 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     private void applyCommitted() {
         while (!committed.isEmpty()
                 && !mustWaitForFlush()
-                && !timers.isTimerActive(Retry.INSTANCE)
+                && !timers.isTimerActive(new Retry())
                 && !state.isCorrupt()) {
             applyBatch();
             releaseReads();
             recordMemory();
             flushIfDue();
-            if (!timers.isTimerActive(FlushDue.INSTANCE))
-                timers.startSingleTimer(FlushDue.INSTANCE, dependencies.flushInterval());
+            if (!timers.isTimerActive(new FlushDue()))
+                timers.startSingleTimer(new FlushDue(), dependencies.flushInterval());
         }
     }
 
@@ -316,7 +306,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
                 applied = apply(entry);
             } catch (CorruptStoreException e) {
                 setFault(state.isCorrupt() ? Problem.CORRUPT : Problem.AWAITS_REPAIR);
-                timers.startSingleTimer(Retry.INSTANCE, RETRY_DELAY);
+                timers.startSingleTimer(new Retry(), RETRY_DELAY);
                 break;
             }
             setFault(null);
@@ -377,7 +367,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
     private void onInstall(ReceivedSnapshot snapshot) {
         committed.clear();
-        timers.cancel(Retry.INSTANCE);
+        timers.cancel(new Retry());
         boolean wasCorrupt = state.isCorrupt();
         var replaced = state.install(snapshot.state());
         dependencies.listener().onEvent(new MemberEvent.SnapshotInstalled(wasCorrupt));
@@ -438,7 +428,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     }
 
     private void onFlushDue() {
-        timers.cancel(FlushDue.INSTANCE);
+        timers.cancel(new FlushDue());
         flushDue = true;
         resume();
     }

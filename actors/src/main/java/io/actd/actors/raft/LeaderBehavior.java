@@ -36,8 +36,7 @@ final class LeaderBehavior extends RoleBehavior {
                 new SnapshotSenders<>(context, dependencies.snapshots(), driver.transferIds, RaftNode.FromSender::new);
         this.heartbeats =
                 new HeartbeatMonitor(dependencies.metrics(), clock, config.heartbeat(), config.electionTimeout());
-        this.notifier =
-                new CommitNotifier(clock, super::send, () -> self.tell(RaftNode.CommitNotificationDue.INSTANCE));
+        this.notifier = new CommitNotifier(clock, super::send, () -> self.tell(new RaftNode.CommitNotificationDue()));
         dependencies.applier().lessor().tell(new Lessor.Promoted(driver.status().term()));
     }
 

@@ -53,7 +53,8 @@ final class RaftDriver {
     private long awaitedIndex = Long.MAX_VALUE;
 
     private @Nullable Raft raft;
-    private RoleBehavior role; private boolean batchScheduled;
+    private RoleBehavior role;
+    private boolean batchScheduled;
     private RaftStatus status = RaftStatus.STARTING;
 
     RaftDriver(
@@ -109,7 +110,7 @@ final class RaftDriver {
                 dependencies.raft(), recovered, dependencies.environment().random());
         compactor.onLogStart(replayed.snapshot());
         wal.onRecovered(replayed.hardState(), raft.logBytes());
-        applier.tell(Applier.CheckStore.INSTANCE);
+        applier.tell(new Applier.CheckStore());
         dependencies.onMembershipChange().run();
         feed(new Event.Tick());
         campaignIfAlone();
@@ -195,7 +196,7 @@ final class RaftDriver {
         if (index != dependencies.state().persistedIndex()) dependencies.state().setPersistedIndex(index);
         if (index < awaitedIndex) return;
         awaitedIndex = Long.MAX_VALUE;
-        applier.tell(Applier.Persisted.INSTANCE);
+        applier.tell(new Applier.Persisted());
     }
 
     // ---- leadership
@@ -238,14 +239,19 @@ final class RaftDriver {
 
     /** Returns the behavior for the next message. The batched requests are submitted after the messages that are now in the mailbox. */
     RoleBehavior next() {
-        if (status().hasLeader() && !batchScheduled && (batcher().hasBatch() || requests.reads.hasBatch())) { batchScheduled = true; context.getSelf().tell(RaftNode.SubmitBatch.INSTANCE); }
+        if (status().hasLeader() && !batchScheduled && (batcher().hasBatch() || requests.reads.hasBatch())) {
+            batchScheduled = true;
+            context.getSelf().tell(new RaftNode.SubmitBatch());
+        }
         return role;
     }
 
     private void submitBatch() {
         batchScheduled = false;
         if (!status().hasLeader()) return;
-        if (batcher().hasBatch()) feed(new Event.Propose(Entry.Type.NORMAL, batcher().takeProposals(status.term()))); if (requests.reads.hasBatch()) feed(requests.reads.takeBatch());
+        if (batcher().hasBatch())
+            feed(new Event.Propose(Entry.Type.NORMAL, batcher().takeProposals(status.term())));
+        if (requests.reads.hasBatch()) feed(requests.reads.takeBatch());
     }
 
     private void onProposeInTerm(RaftNode.ProposeInTerm propose) {

@@ -98,21 +98,15 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
     record FromApplier(Applier.Report report) implements Shared {}
 
     /** Submits the requests that preceded this message in the mailbox to the Raft core as one batch. */
-    enum SubmitBatch implements Shared {
-        INSTANCE
-    }
+    record SubmitBatch() implements Shared {}
 
     /** Appends that the {@link CommitNotifier} delayed may be due. */
-    enum CommitNotificationDue implements ForLeader {
-        INSTANCE
-    }
+    record CommitNotificationDue() implements ForLeader {}
 
     /** Passes a message to the applier, which is a child of this actor. */
     public record ToApplier(Applier.Command command) implements Shared {}
 
-    enum Tick implements Command {
-        INSTANCE
-    }
+    record Tick() implements Command {}
 
     private final RaftNodeDependencies dependencies;
     private final RaftDriver driver;
@@ -172,7 +166,7 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
         return Behaviors.withTimers(timers -> {
             // A fixed delay would add the scheduler's granularity to each tick, about a tenth of every election
             // timeout.
-            timers.startTimerAtFixedRate(Tick.INSTANCE, dependencies.config().heartbeat());
+            timers.startTimerAtFixedRate(new Tick(), dependencies.config().heartbeat());
             driver.start(recovered);
             return driver.next();
         });

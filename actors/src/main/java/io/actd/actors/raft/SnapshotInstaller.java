@@ -65,7 +65,7 @@ final class SnapshotInstaller {
                 yield null;
             }
             case SnapshotReceiver.NeedsMemory needed -> {
-                applier.tell(Applier.ReleaseIndex.INSTANCE);
+                applier.tell(new Applier.ReleaseIndex());
                 yield null;
             }
             // If a newer snapshot was requested meanwhile, the Raft core keeps waiting for that one.

@@ -65,9 +65,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     }
 
     /** The sink has delivered the last batch, so the next may be sent. */
-    public enum Delivered implements Command {
-        INSTANCE
-    }
+    public record Delivered() implements Command {}
 
     /**
      * The member is about to end the RPC, so the watches are told from where they can resume (spec W-38).
@@ -77,9 +75,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     public record Drain(Runnable drained) implements Command {}
 
     /** The RPC is over: the client canceled it, or its connection closed. */
-    public enum Closed implements Command {
-        INSTANCE
-    }
+    public record Closed() implements Command {}
 
     /** From the hub: this registration gets all events after this revision. */
     record Joined(long number, long publishedRevision) implements Command {}

@@ -158,7 +158,7 @@ class SnapshotInstallTest {
     /** A snapshot of the leader's current store, as the receiver would provide it. */
     private ReceivedSnapshot received() {
         if (state.mustReleaseIndex()) {
-            applier.tell(Applier.ReleaseIndex.INSTANCE);
+            applier.tell(new Applier.ReleaseIndex());
             owner.fishForMessage(
                     Duration.ofSeconds(60),
                     report -> report instanceof Applier.IndexReleased

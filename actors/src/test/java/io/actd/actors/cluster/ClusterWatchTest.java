@@ -51,7 +51,7 @@ class ClusterWatchTest {
                 for (var event : response.getEventsList())
                     values.add(event.getKv().getValue().toStringUtf8());
             }
-            stream.thenAccept(opened -> opened.tell(WatchStream.Delivered.INSTANCE));
+            stream.thenAccept(opened -> opened.tell(new WatchStream.Delivered()));
         }
 
         @Override

@@ -361,7 +361,7 @@ public final class TestMember {
                                             .forEach(e -> values.add(
                                                     e.getKv().getValue().toStringUtf8()));
                                 }
-                                awaitResult(opened).tell(WatchStream.Delivered.INSTANCE);
+                                awaitResult(opened).tell(new WatchStream.Delivered());
                             }
 
                             @Override

@@ -91,7 +91,7 @@ final class WatchClient implements WatchResponseSink {
     private void read() {
         inbox.addAll(Objects.requireNonNull(unread));
         unread = null;
-        tell(WatchStream.Delivered.INSTANCE);
+        tell(new WatchStream.Delivered());
     }
 
     void request(WatchRequest.Builder request) {
@@ -129,7 +129,7 @@ final class WatchClient implements WatchResponseSink {
     }
 
     void close() {
-        tell(WatchStream.Closed.INSTANCE);
+        tell(new WatchStream.Closed());
     }
 
     WatchResponse next() {

@@ -128,7 +128,7 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
         @Override
         public void postStop() {
             memory.close();
-            opened.thenAccept(ref -> ref.tell(WatchStream.Closed.INSTANCE));
+            opened.thenAccept(ref -> ref.tell(new WatchStream.Closed()));
         }
 
         // From the stream actor's thread.
@@ -143,7 +143,7 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
                             case DeferredWatchResponse deferred -> new StoredEvents(deferred, call);
                         });
             writer.apply(bodies).whenComplete((written, failure) -> {
-                if (failure == null) opened.thenAccept(ref -> ref.tell(WatchStream.Delivered.INSTANCE));
+                if (failure == null) opened.thenAccept(ref -> ref.tell(new WatchStream.Delivered()));
                 else onFailed.invoke(failure);
             });
         }

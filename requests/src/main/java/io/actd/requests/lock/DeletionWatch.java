@@ -44,12 +44,12 @@ final class DeletionWatch implements WatchResponseSink {
     }
 
     void close() {
-        tell(WatchStream.Closed.INSTANCE);
+        tell(new WatchStream.Closed());
     }
 
     @Override
     public void send(List<OutgoingResponse> responses) {
-        tell(WatchStream.Delivered.INSTANCE);
+        tell(new WatchStream.Delivered());
         for (var outgoing : responses) {
             var response = outgoing.head();
             boolean hasEvents = outgoing.sizeBytes() > response.getSerializedSize();
