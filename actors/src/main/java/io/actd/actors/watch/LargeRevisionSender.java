@@ -7,7 +7,6 @@ import io.actd.protocol.EtcdError;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,43 +27,38 @@ final class LargeRevisionSender {
         }
     }
 
-    private final ActorContext<WatchStream.Command> context;
-    private final WatchSource source;
-    private final WatchSettings settings;
-    private final Watchers watchers;
-    private final ResponseQueue outgoing;
+    private final StreamContext stream;
     private @Nullable Transfer transfer;
 
-    LargeRevisionSender(
-            ActorContext<WatchStream.Command> context,
-            WatchSource source,
-            WatchSettings settings,
-            Watchers watchers,
-            ResponseQueue outgoing) {
-        this.context = context;
-        this.source = source;
-        this.settings = settings;
-        this.watchers = watchers;
-        this.outgoing = outgoing;
+    LargeRevisionSender(StreamContext stream) {
+        this.stream = stream;
     }
 
     /** Ends a transfer that is complete, starts one for the next watch, and measures its next response once the sink is idle. */
     void advance() {
-        if (transfer != null && !transfer.measuring && !outgoing.isBusy() && transfer.revision.isDone()) {
+        if (transfer != null && !transfer.measuring && !stream.outgoing().isBusy() && transfer.revision.isDone()) {
             var watch = transfer.watch;
             endTransfer();
-            if (watch.state != Watcher.State.CANCELED) watchers.advance(watch, watch.next + 1, source.revision());
-            outgoing.flush();
+            if (watch.state != Watcher.State.CANCELED)
+                stream.watchers().advance(watch, watch.next + 1, stream.source().revision());
+            stream.outgoing().flush();
         }
         // Earlier events of the watch may still be in the queue.
-        var waiting = transfer == null && outgoing.isFlushed() ? watchers.unsynced.nextLarge() : null;
+        var waiting = transfer == null && stream.outgoing().isFlushed()
+                ? stream.watchers().unsynced.nextLarge()
+                : null;
         if (waiting != null) {
-            outgoing.setPaused(true);
-            transfer = new Transfer(waiting, new RevisionFragmenter(source, waiting.spec, waiting.next, settings));
+            stream.outgoing().setPaused(true);
+            transfer = new Transfer(
+                    waiting, new RevisionFragmenter(stream.source(), waiting.spec, waiting.next, stream.settings()));
         }
-        if (transfer == null || transfer.measuring || outgoing.isBusy()) return;
+        if (transfer == null || transfer.measuring || stream.outgoing().isBusy()) return;
         transfer.measuring = true;
-        context.pipeToSelf(CompletableFuture.supplyAsync(transfer.revision::measure, source.blocking()), Measured::new);
+        stream.actor()
+                .pipeToSelf(
+                        CompletableFuture.supplyAsync(
+                                transfer.revision::measure, stream.source().blocking()),
+                        Measured::new);
     }
 
     /** Returns false if the store has lost a revision that is partly sent. The stream must then fail. */
@@ -77,14 +71,16 @@ final class LargeRevisionSender {
         if (watch.state == Watcher.State.CANCELED && !active.started) {
             endTransfer();
         } else if (response != null
-                && response.sizeBytes() > settings.response().maxBytes()) {
+                && response.sizeBytes() > stream.settings().response().maxBytes()) {
             endTransfer();
-            var header = source.headers().at(watch.cancelRevision(source.revision()));
-            outgoing.add(WatchResponses.canceled(header, watch.spec.id(), EtcdError.WATCH_RESPONSE_TOO_LARGE));
-            watchers.cancel(watch);
+            var header = stream.source()
+                    .headers()
+                    .at(watch.cancelRevision(stream.source().revision()));
+            stream.outgoing().add(WatchResponses.canceled(header, watch.spec.id(), EtcdError.WATCH_RESPONSE_TOO_LARGE));
+            stream.watchers().cancel(watch);
         } else if (response != null) {
             active.started = true;
-            outgoing.sendNow(watch, response);
+            stream.outgoing().sendNow(watch, response);
         }
         return true;
     }
@@ -97,8 +93,8 @@ final class LargeRevisionSender {
         if (active.started) return false;
         endTransfer();
         if (active.watch.state != Watcher.State.CANCELED) {
-            watchers.unsynced.remove(active.watch);
-            watchers.unsynced.add(active.watch);
+            stream.watchers().unsynced.remove(active.watch);
+            stream.watchers().unsynced.add(active.watch);
         }
         return true;
     }
@@ -107,6 +103,6 @@ final class LargeRevisionSender {
     void endTransfer() {
         if (transfer != null) transfer.revision.close();
         transfer = null;
-        outgoing.setPaused(false);
+        stream.outgoing().setPaused(false);
     }
 }

@@ -2,7 +2,6 @@ package io.actd.actors.watch;
 
 import io.actd.actors.watch.WatchStream.Loaded;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
  * Turns the live deliveries of one stream into responses: it applies the filters of each watch, and adds previous key-values. If
@@ -12,26 +11,13 @@ final class LiveEventSender {
     /** A delivery is accounted for without previous key-values, so it retains them only if they are of a similar size. */
     private static final int MAX_SHARED_GROWTH = 3;
 
-    private final ActorContext<WatchStream.Command> context;
-    private final WatchSource source;
-    private final WatchSettings settings;
-    private final Watchers watchers;
-    private final ResponseQueue outgoing;
+    private final StreamContext stream;
 
     /** The memory for the {@link Loaded} that the stream waits for; 0 if there is none. */
     private long loadingBytes;
 
-    LiveEventSender(
-            ActorContext<WatchStream.Command> context,
-            WatchSource source,
-            WatchSettings settings,
-            Watchers watchers,
-            ResponseQueue outgoing) {
-        this.context = context;
-        this.source = source;
-        this.settings = settings;
-        this.watchers = watchers;
-        this.outgoing = outgoing;
+    LiveEventSender(StreamContext stream) {
+        this.stream = stream;
     }
 
     /** Returns whether previous key-values are being read. No other response may be queued meanwhile. */
@@ -42,32 +28,34 @@ final class LiveEventSender {
     /** Handles all deliveries that are ready, unless one of them has to wait for the store. */
     void sendReady() {
         while (!isLoading()) {
-            var delivery = watchers.liveEvents.poll();
+            var delivery = stream.watchers().liveEvents.poll();
             if (delivery == null) return;
-            var watch = watchers.withRegistration(delivery.number());
+            var watch = stream.watchers().withRegistration(delivery.number());
             if (watch == null) continue; // an unsynced watch will find these events in the history
             if (watch.state != Watcher.State.HOLDING) send(watch, delivery.revision(), delivery.events());
-            else if (!watchers.liveEvents.hold(watch, delivery)) watchers.fallBehind(watch, watch.next);
+            else if (!stream.watchers().liveEvents.hold(watch, delivery))
+                stream.watchers().fallBehind(watch, watch.next);
         }
     }
 
     private void send(Watcher watch, long revision, SharedEvents events) {
         if (revision < watch.next) return;
-        if (!outgoing.hasCapacity()) {
-            watchers.fallBehind(watch, revision);
+        if (!stream.outgoing().hasCapacity()) {
+            stream.watchers().fallBehind(watch, revision);
             return;
         }
         var spec = watch.spec;
-        var store = source.store().get();
+        var store = stream.source().store().get();
         var shared = spec.isFiltered() ? null : spec.prevKv() ? events.withPrevKv : events;
         long heapBytes = shared != null ? shared.heapBytes() : spec.heapBytes(events.list(), revision, store);
-        if (heapBytes > settings.responseShare(settings.response().inMemoryBytes(), spec.fragment())) {
-            watchers.awaitLargeRevision(watch, revision);
+        if (heapBytes
+                > stream.settings().responseShare(stream.settings().response().inMemoryBytes(), spec.fragment())) {
+            stream.watchers().awaitLargeRevision(watch, revision);
             return;
         }
         watch.next = revision + 1;
         if (shared != null) {
-            outgoing.addEvents(watch, revision, shared);
+            stream.outgoing().addEvents(watch, revision, shared);
             return;
         }
         var selected = spec.selectCached(events.list(), revision, store);
@@ -77,26 +65,27 @@ final class LiveEventSender {
         }
         var own = new SharedEvents(selected);
         if (!spec.isFiltered() && heapBytes <= MAX_SHARED_GROWTH * events.sizeBytes()) events.withPrevKv = own;
-        outgoing.addEvents(watch, revision, own);
+        stream.outgoing().addEvents(watch, revision, own);
     }
 
     private void load(Watcher watch, long revision, SharedEvents events, long heapBytes) {
         loadingBytes = heapBytes;
-        settings.budget().acquire(heapBytes);
+        stream.settings().budget().acquire(heapBytes);
         var read = CompletableFuture.supplyAsync(
-                () -> source.read(store -> watch.spec.select(events.list(), revision, store)), source.blocking());
-        context.pipeToSelf(read, (selected, failure) -> new Loaded(watch, revision, selected, failure));
+                () -> stream.source().read(store -> watch.spec.select(events.list(), revision, store)),
+                stream.source().blocking());
+        stream.actor().pipeToSelf(read, (selected, failure) -> new Loaded(watch, revision, selected, failure));
     }
 
     void onLoaded(Loaded loaded) {
         releaseMemory();
         if (loaded.events() == null)
             throw new IllegalStateException("previous key-values could not be read", loaded.failure());
-        outgoing.addEvents(loaded.watch(), loaded.revision(), new SharedEvents(loaded.events()));
+        stream.outgoing().addEvents(loaded.watch(), loaded.revision(), new SharedEvents(loaded.events()));
     }
 
     void releaseMemory() {
-        settings.budget().release(loadingBytes);
+        stream.settings().budget().release(loadingBytes);
         loadingBytes = 0;
     }
 }

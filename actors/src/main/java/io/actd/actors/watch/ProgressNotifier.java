@@ -18,9 +18,7 @@ final class ProgressNotifier {
         DRAIN
     }
 
-    private final Watchers watchers;
-    private final WatchSource source;
-    private final ResponseQueue outgoing;
+    private final StreamContext stream;
     private final boolean notifiesAll;
     private final Consumer<Cause> queryHub;
 
@@ -38,15 +36,8 @@ final class ProgressNotifier {
      * @param notifiesAll see {@link WatchResponseSink#acceptsUnrequestedProgress}
      * @param queryHub requests a call of {@link #onPublished}
      */
-    ProgressNotifier(
-            Watchers watchers,
-            WatchSource source,
-            ResponseQueue outgoing,
-            boolean notifiesAll,
-            Consumer<Cause> queryHub) {
-        this.watchers = watchers;
-        this.source = source;
-        this.outgoing = outgoing;
+    ProgressNotifier(StreamContext stream, boolean notifiesAll, Consumer<Cause> queryHub) {
+        this.stream = stream;
         this.notifiesAll = notifiesAll;
         this.queryHub = queryHub;
     }
@@ -56,7 +47,7 @@ final class ProgressNotifier {
      * W-23).
      */
     boolean onRequest() {
-        var watches = watchers.all();
+        var watches = stream.watchers().all();
         boolean synced = !watches.isEmpty() && watches.stream().allMatch(w -> w.state == Watcher.State.LIVE);
         if (synced) queryHub.accept(Cause.REQUEST);
         return synced;
@@ -65,7 +56,7 @@ final class ProgressNotifier {
     /** Spec W-21: a watch that got no event for a whole interval is due for a progress notification. */
     void tick() {
         boolean any = false;
-        for (var watch : watchers.all()) {
+        for (var watch : stream.watchers().all()) {
             watch.progressDue = watch.spec.progressNotify() && watch.idle;
             watch.idle = true;
             any |= watch.progressDue;
@@ -91,15 +82,17 @@ final class ProgressNotifier {
 
     /** Responds to the request of {@link #onRequest}, unless a watch has become unsynced since. */
     private void respond(long revision) {
-        var watches = watchers.all();
+        var watches = stream.watchers().all();
         if (watches.isEmpty() || !watches.stream().allMatch(watch -> watch.isCompleteAt(revision))) return;
-        outgoing.add(WatchResponses.head(source.headers().at(revision), WatchSpec.NO_ID));
+        stream.outgoing().add(WatchResponses.head(stream.source().headers().at(revision), WatchSpec.NO_ID));
         for (var watch : watches) watch.resumeRevision = revision;
     }
 
     private void sendDue(long revision) {
-        for (var watch : watchers.all()) {
-            if (watch.progressDue && watch.isCompleteAt(revision) && outgoing.hasCapacity()) send(watch, revision);
+        for (var watch : stream.watchers().all()) {
+            if (watch.progressDue
+                    && watch.isCompleteAt(revision)
+                    && stream.outgoing().hasCapacity()) send(watch, revision);
             watch.progressDue = false;
         }
     }
@@ -109,10 +102,10 @@ final class ProgressNotifier {
      * progress. Such a watch is notified only if it could otherwise be canceled, which is a response without events too.
      */
     private void selectPending(long revision) {
-        long compacted = source.store().get().compactedRevision();
+        long compacted = stream.source().store().get().compactedRevision();
         pending.clear();
         pendingRevision = revision;
-        for (var watch : watchers.all()) {
+        for (var watch : stream.watchers().all()) {
             boolean expectsProgress = notifiesAll || watch.spec.progressNotify();
             if (!expectsProgress && !(draining && watch.resumeRevision < compacted)) continue;
             if (watch.state == Watcher.State.LIVE) pending.add(watch.registration);
@@ -122,20 +115,23 @@ final class ProgressNotifier {
 
     /** Adds pending notifications to a batch that is about to leave, so that they take no room from live events. */
     void sendPending() {
-        if (outgoing.isBusy()) return;
-        while (!pending.isEmpty() && outgoing.hasCapacity()) {
-            var watch = watchers.withRegistration(pending.remove());
+        if (stream.outgoing().isBusy()) return;
+        while (!pending.isEmpty() && stream.outgoing().hasCapacity()) {
+            var watch = stream.watchers().withRegistration(pending.remove());
             if (watch != null && watch.resumeRevision < pendingRevision) send(watch, pendingRevision);
         }
-        if (skippedUnsynced && watchers.unsynced.size() == 0) {
+        if (skippedUnsynced && stream.watchers().unsynced.size() == 0) {
             skippedUnsynced = false;
             queryHub.accept(Cause.COMPACTION);
         }
-        if (draining && onDrained != null && pending.isEmpty() && outgoing.isFlushed()) onDrained.run();
+        if (draining
+                && onDrained != null
+                && pending.isEmpty()
+                && stream.outgoing().isFlushed()) onDrained.run();
     }
 
     private void send(Watcher watch, long revision) {
         watch.resumeRevision = revision;
-        outgoing.add(WatchResponses.head(source.headers().at(revision), watch.spec.id()));
+        stream.outgoing().add(WatchResponses.head(stream.source().headers().at(revision), watch.spec.id()));
     }
 }

@@ -161,12 +161,11 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         this.hub = hub;
         this.outgoing = new ResponseQueue(sink, source.headers(), settings, metrics);
         this.watchers = new Watchers(settings, sink, hub, context.getSelf());
-        this.live = new LiveEventSender(context, source, settings, watchers, outgoing);
-        this.largeRevisions = new LargeRevisionSender(context, source, settings, watchers, outgoing);
+        var stream = new StreamContext(context, source, settings, watchers, outgoing);
+        this.live = new LiveEventSender(stream);
+        this.largeRevisions = new LargeRevisionSender(stream);
         this.progress = new ProgressNotifier(
-                watchers,
-                source,
-                outgoing,
+                stream,
                 sink.acceptsUnrequestedProgress(),
                 cause -> hub.tell(new WatchHub.GetPublished(context.getSelf(), cause)));
     }
