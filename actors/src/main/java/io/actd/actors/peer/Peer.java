@@ -124,13 +124,12 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
             Urls urls,
             PeerChannel stream,
             PeerChannel pipeline,
-            PeerContext peers,
             TcpTransport transport) {
         super(context);
         this.id = id;
         this.timers = timers;
         this.urls = urls;
-        this.peers = peers;
+        this.peers = transport.context;
         this.transport = transport;
         this.stream = stream;
         this.pipeline = pipeline;
@@ -140,16 +139,11 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     }
 
     static Behavior<Command> create(
-            long id,
-            List<PeerUrl> urls,
-            PeerChannel stream,
-            PeerChannel pipeline,
-            PeerContext peers,
-            TcpTransport transport) {
+            long id, List<PeerUrl> urls, PeerChannel stream, PeerChannel pipeline, TcpTransport transport) {
         var known = new Urls();
         known.listed = urls;
-        return Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new Peer(context, timers, id, known, stream, pipeline, peers, transport)));
+        return Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new Peer(context, timers, id, known, stream, pipeline, transport)));
     }
 
     @Override
@@ -267,10 +261,10 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
             log.atInfo()
                     .addKeyValue("remote-peer-id", Long.toHexString(id))
                     .log("established TCP streaming connection with remote peer");
-            transport.onConnected(connection.remote);
+            transport.reachabilityMonitor.tell(new ReachabilityMonitor.Announced(id, connection.remote.getArteryUrl()));
         }
         connections.add(connection);
-        transport.onConnectionsChanged(id, true);
+        transport.reachabilityMonitor.tell(new ReachabilityMonitor.ConnectionsChanged(id, true));
         fallingBack.remove(connection.type);
         var self = getContext().getSelf();
         connection.onClosed(() -> self.tell(new Closed(connection)));
@@ -298,7 +292,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         if (!connections.remove(connection)) return;
         channel(connection.type).recordLoss(); // the peer may have sent on it
         if (!wasUsed) return;
-        transport.onConnectionsChanged(id, !connections.isEmpty());
+        transport.reachabilityMonitor.tell(new ReachabilityMonitor.ConnectionsChanged(id, !connections.isEmpty()));
         if (connections.isEmpty()) fallingBack.clear();
         else if (connections(ChannelType.STREAM).isEmpty()) fallingBack.add(ChannelType.STREAM);
         route();

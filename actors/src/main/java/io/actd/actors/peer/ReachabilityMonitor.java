@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Pekko's heartbeats are rare, to save CPU time. A peer whose connections for Raft are lost is therefore reported as unreachable at once.
  *
- * <p>Senders: {@link TcpTransport}, Pekko Cluster and its timers. On failure: restarted, with a new actor system.
+ * <p>Senders: {@link TcpTransport}, each {@link Peer}, Pekko Cluster and its timers.
+ * On failure: restarted, with a new actor system.
  */
 final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMonitor.Command> {
     private static final Logger log = LoggerFactory.getLogger(ReachabilityMonitor.class);

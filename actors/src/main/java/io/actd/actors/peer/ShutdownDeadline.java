@@ -8,7 +8,6 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
-import org.apache.pekko.actor.ExtensionIdProvider;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.io.Tcp;
 
@@ -18,13 +17,15 @@ import org.apache.pekko.io.Tcp;
  * <p>Artery in Pekko 1.7.0 waits for its outbound streams without a timeout (apache/pekko#3247). A stream may in turn wait for the
  * peer to close the connection, which a frozen or unreachable peer never does.
  */
-public final class ShutdownDeadline implements Extension {
+public final class ShutdownDeadline extends AbstractExtensionId<ShutdownDeadline> implements Extension {
     /** Well above Artery's {@code shutdown-flush-timeout}. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Id ID = new Id();
+    /** Called by Pekko. */
+    public ShutdownDeadline() {}
 
-    private ShutdownDeadline(ExtendedActorSystem system) {
+    @Override
+    public ShutdownDeadline createExtension(ExtendedActorSystem system) {
         var connections = Tcp.get(system).manager();
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseActorSystemTerminate(), "close-connections", () -> {
@@ -37,18 +38,6 @@ public final class ShutdownDeadline implements Extension {
                                     ActorRef.noSender());
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
-    }
-
-    /** The entry of {@code pekko.extensions}. */
-    public static final class Id extends AbstractExtensionId<ShutdownDeadline> implements ExtensionIdProvider {
-        @Override
-        public Id lookup() {
-            return ID;
-        }
-
-        @Override
-        public ShutdownDeadline createExtension(ExtendedActorSystem system) {
-            return new ShutdownDeadline(system);
-        }
+        return this;
     }
 }

@@ -115,7 +115,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
             onOtherIncarnation.accept(sender.getPeerUrlsList());
         }
         var error = check(request, open.hello());
-        if (error == null && open.wasRemoved(sender.getMemberId())) error = SENDER_REMOVED;
+        if (error == null && open.context.listener().wasRemoved(sender.getMemberId())) error = SENDER_REMOVED;
         if (error == null) {
             open.accept(channel, request);
             return;

@@ -39,16 +39,12 @@ final class TcpTransport implements PeerTransport {
     /** Connections from unknown member IDs, two for each of 32 members; a further one closes the oldest. */
     static final int MAX_UNKNOWN = 64;
 
-    private record Actors(ActorRef<Peer.Command> peer, PeerChannel stream, PeerChannel pipeline) {
-        void tell(Peer.Command command) {
-            peer.tell(command);
-        }
-    }
+    private record Actors(ActorRef<Peer.Command> actor, PeerChannel stream, PeerChannel pipeline) {}
 
-    private final PeerContext context;
+    final PeerContext context;
     private final ActorSystem<?> system;
     private final Dialer dialer;
-    private final ActorRef<ReachabilityMonitor.Command> reachabilityMonitor;
+    final ActorRef<ReachabilityMonitor.Command> reachabilityMonitor;
     /** Modified under the lock on {@code this}, like all fields below. */
     private final Map<Long, Actors> peers = new ConcurrentHashMap<>();
 
@@ -76,10 +72,6 @@ final class TcpTransport implements PeerTransport {
 
     boolean isPeer(long memberId) {
         return peers.containsKey(memberId);
-    }
-
-    boolean wasRemoved(long memberId) {
-        return context.listener().wasRemoved(memberId);
     }
 
     @Override
@@ -127,7 +119,7 @@ final class TcpTransport implements PeerTransport {
             removed.remove(member.memberId());
             var peer = peers.get(member.memberId());
             if (peer == null) spawn(member);
-            else peer.tell(new Peer.SetUrls(PeerUrl.parseAll(member.peerUrls())));
+            else peer.actor().tell(new Peer.SetUrls(PeerUrl.parseAll(member.peerUrls())));
         }
         removed.forEach(this::stop);
         reachabilityMonitor.tell(new ReachabilityMonitor.Members(members));
@@ -138,7 +130,7 @@ final class TcpTransport implements PeerTransport {
         if (!peers.containsKey(member.memberId()) && peers.size() < MAX_PEERS)
             spawn(new PeerAddress(member.memberId(), List.of()));
         var peer = peers.get(member.memberId());
-        if (peer != null) peer.tell(new Peer.SetFoundUrls(PeerUrl.parseAll(member.peerUrls())));
+        if (peer != null) peer.actor().tell(new Peer.SetFoundUrls(PeerUrl.parseAll(member.peerUrls())));
     }
 
     @Override
@@ -163,9 +155,7 @@ final class TcpTransport implements PeerTransport {
         var stream = new PeerChannel(id, "stream", config, context, this);
         var pipeline = new PeerChannel(id, "pipeline", config, context, this);
         var peer = spawn(
-                Peer.create(id, PeerUrl.parseAll(member.peerUrls()), stream, pipeline, context, this),
-                "peer",
-                Props.empty());
+                Peer.create(id, PeerUrl.parseAll(member.peerUrls()), stream, pipeline, this), "peer", Props.empty());
         peers.put(id, new Actors(peer, stream, pipeline));
         for (var connection : accepted)
             if (connection.remote.getMemberId() == id) peer.tell(new Peer.Accepted(connection));
@@ -176,7 +166,7 @@ final class TcpTransport implements PeerTransport {
         return CompletableFuture.allOf(
                         stop(actors.stream().actor, PeerChannel.Stop::new),
                         stop(actors.pipeline().actor, PeerChannel.Stop::new))
-                .thenCompose(written -> stop(actors.peer(), Peer.Stop::new));
+                .thenCompose(written -> stop(actors.actor(), Peer.Stop::new));
     }
 
     private <T> CompletableFuture<Done> stop(ActorRef<T> actor, Function<ActorRef<Done>, T> request) {
@@ -199,7 +189,7 @@ final class TcpTransport implements PeerTransport {
         connection.onClosed(() -> forget(connection));
         var peer = peers.get(request.getSender().getMemberId());
         if (peer != null) {
-            peer.tell(new Peer.Accepted(connection));
+            peer.actor().tell(new Peer.Accepted(connection));
             return;
         }
         connection.accept();
@@ -227,15 +217,5 @@ final class TcpTransport implements PeerTransport {
             }
             return PeerConnection.of(channel, responder, type, null, context);
         });
-    }
-
-    /** Called when a {@link Peer} starts to send to this process. */
-    void onConnected(Hello process) {
-        reachabilityMonitor.tell(new ReachabilityMonitor.Announced(process.getMemberId(), process.getArteryUrl()));
-    }
-
-    /** Called when a {@link Peer} has gained a connection, or has lost one that it used. */
-    void onConnectionsChanged(long memberId, boolean connected) {
-        reachabilityMonitor.tell(new ReachabilityMonitor.ConnectionsChanged(memberId, connected));
     }
 }
