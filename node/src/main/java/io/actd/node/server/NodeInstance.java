@@ -5,7 +5,6 @@ import io.actd.actors.api.Ask;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.ServiceStatus;
 import io.actd.actors.bootstrap.StartDriver;
-import io.actd.actors.bootstrap.StartFlags;
 import io.actd.actors.bootstrap.StartMode;
 import io.actd.actors.bootstrap.StartProtocol;
 import io.actd.actors.member.MemberApi;
@@ -18,6 +17,7 @@ import io.actd.extensions.MemberSetup;
 import io.actd.extensions.OpenedMember;
 import io.actd.extensions.Url;
 import io.actd.grpc.ApiServer;
+import io.actd.node.config.InitialCluster;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.log.LogLevels;
 import io.actd.node.metrics.NodeMetrics;
@@ -43,7 +43,9 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +65,8 @@ final class NodeInstance {
     /** What exists once the member has opened its files. */
     private record Opened(OpenedMember member, ApiServer clients) {}
 
+    private record Start(Behavior<Member.Command> member) {}
+
     final MemberSetup extensions;
     private final NodeConfig config;
     private final StartMode mode;
@@ -73,7 +77,6 @@ final class NodeInstance {
     private final TcpNetwork network;
     private final ActorSystem<Object> system;
     private final Listeners listeners;
-    private final StartHost startHost;
     private final CompletableFuture<Member.Exited> exited = new CompletableFuture<>();
     private volatile ServiceStatus status = ServiceStatus.INITIAL;
     private volatile @Nullable String lastProgress;
@@ -82,19 +85,14 @@ final class NodeInstance {
     private Duration leaderless = Duration.ZERO;
 
     /** @param onClose receives the actions that release this instance, which must run in reverse order, also if this constructor fails */
-    NodeInstance(
-            NodeConfig config,
-            StartMode mode,
-            Security security,
-            Failpoints failpoints,
-            HostProcess host,
-            Consumer<Runnable> onClose)
+    NodeInstance(StartPlan plan, Failpoints failpoints, HostProcess host, Consumer<Runnable> onClose)
             throws StartupException {
         var clock = host.clock();
         var random =
                 new SplittableRandom(clock.nanoTime() ^ ProcessHandle.current().pid() << 40);
-        this.config = config;
-        this.mode = mode;
+        var security = plan.security();
+        this.config = plan.config();
+        this.mode = plan.mode();
         this.host = host;
         var memory = MemoryBudgets.ofProcess();
         onClose.accept(MemoryBudgets::leaveProcess);
@@ -115,14 +113,27 @@ final class NodeInstance {
         onClose.accept(cluster::close);
         this.network = new TcpNetwork(metrics.peers(), environment, tls, cluster, this::onOtherIncarnation);
         onClose.accept(network::close);
-        this.system = systems.create(Guardian.create(), PeerConfig.withoutCluster());
-        this.startHost = new StartHost(config, network, system.dispatchers().lookup(DispatcherSelector.blocking()));
+        this.system = systems.create(guardian(), PeerConfig.withoutCluster());
         onClose.accept(this::shutDown);
         this.listeners = new Listeners(system, config, metrics, security, extensions.forApi(), () -> status);
     }
 
+    /**
+     * Returns the guardian, which becomes the {@link Member} only after the data directory is prepared. It keeps the
+     * requests that arrive between the opening of the peer ports and {@link Start}.
+     */
+    private static Behavior<Object> guardian() {
+        return Behaviors.withStash(
+                Integer.MAX_VALUE,
+                early -> Behaviors.receiveMessage(message -> {
+                    if (message instanceof Start(var member)) return early.unstashAll(member.unsafeCast());
+                    early.stash(message);
+                    return Behaviors.same();
+                }));
+    }
+
     /** Opens the ports for health checks and peers, and starts the member. Its last report is always {@link Member.Exited}. */
-    void start(StartFlags flags, Consumer<Member.Report> reports) throws StartupException {
+    void start(Consumer<Member.Report> reports) throws StartupException {
         listeners.openMetrics(this::waitReason); // before anything slow, so that liveness probes pass
         addShutdownTask(CoordinatedShutdown.PhaseServiceStop(), listeners::closeMetrics);
         new EtcdDataDirConverter(config, environment).convertIfNeeded();
@@ -132,6 +143,7 @@ final class NodeInstance {
         } catch (IOException e) {
             throw StartupException.because(e);
         }
+        var blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         var storage = StorageSettings.DEFAULT.withEngine(BackendFactory.of(config.backend()));
         var member = Member.create(
                 mode instanceof StartMode.Restart(var wal)
@@ -139,14 +151,15 @@ final class NodeInstance {
                         : config.withoutIds(),
                 new MemberDependencies(
                         environment, storage, host.network(network), metrics.member(), extensions.forMember()),
-                new StartDriver.Settings(flags, mode, startHost),
+                new StartDriver.Settings(
+                        InitialCluster.startFlags(config), mode, new StartHost(config, network, blocking)),
                 report -> onReport(report, reports));
         exited.thenAccept(reports);
         system.getWhenTerminated().thenRun(() -> exited.complete(new Member.Exited(null)));
         addShutdownTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), this::prepareStop);
         addShutdownTask(CoordinatedShutdown.PhaseServiceUnbind(), this::closeClients);
         addShutdownTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), this::stopMember);
-        system.tell(new Guardian.Start(member));
+        system.tell(new Start(member));
     }
 
     /** Runs on the member's thread. */

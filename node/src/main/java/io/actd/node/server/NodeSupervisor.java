@@ -11,11 +11,16 @@ import io.actd.actors.supervision.ActorFailedException;
 import io.actd.actors.supervision.Supervision;
 import io.actd.extensions.Url;
 import io.actd.node.config.NodeConfig;
+import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.SystemDisk;
 import io.actd.raft.LogRollbackException;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.apache.pekko.actor.DeadLetterSuppression;
@@ -107,12 +112,15 @@ public final class NodeSupervisor {
         private final TimerScheduler<Command> timers;
         private final ActorRef<Event> events;
         private final StartMode mode = nextMode;
-        private final NodeLauncher launcher;
         private final Future<?> launch;
         private List<String> clientUrls = List.of();
         private @Nullable Phase phase;
 
         private boolean hasExited;
+
+        // Guarded by this, which the launch holds until it has ended.
+        private final Deque<Runnable> cleanups = new ArrayDeque<>();
+        private @Nullable NodeInstance launched;
 
         Run(ActorContext<Command> context, TimerScheduler<Command> timers, ActorRef<Event> events) {
             super(context);
@@ -121,13 +129,16 @@ public final class NodeSupervisor {
             nextMode = new StartMode.First();
             serving = serving.isDone() ? new CompletableFuture<>() : serving;
             var self = context.getSelf();
-            this.launcher = new NodeLauncher(failpoints, host, report -> self.tell(new Reported(report)));
             this.launch = Futures.submit(() -> launch(self), context.getExecutionContext());
         }
 
-        private void launch(ActorRef<Command> self) {
+        private synchronized void launch(ActorRef<Command> self) {
+            if (hasExited) return;
             try {
-                launcher.launch(config, mode);
+                var environment = new Environment(host.clock(), new SystemDisk(), new SplittableRandom(), failpoints);
+                var plan = StartPlan.of(config, mode, environment, cleanups::push);
+                launched = new NodeInstance(plan, failpoints, host, cleanups::push);
+                launched.start(report -> self.tell(new Reported(report)));
             } catch (Throwable e) { // Pekko also throws checked exceptions that it does not declare
                 self.tell(new LaunchFailed(e));
             }
@@ -137,7 +148,7 @@ public final class NodeSupervisor {
         public Behavior<Command> onMessage(Command command) {
             if (command instanceof LaunchFailed(var cause)) return onFailure(cause);
             if (command instanceof Reported(Member.Exited(var cause))) return onExited(cause);
-            var instance = launcher.instance();
+            var instance = instance();
             try {
                 switch (command) {
                     case Reported(Member.Opened opened) -> {
@@ -210,7 +221,7 @@ public final class NodeSupervisor {
         private Behavior<Command> onRemoved(MemberRemovedException removed) {
             var autoJoin = config.bootstrap().autoJoin();
             if (autoJoin.isEmpty()) return end(NodeExit.REMOVED, StartupException.because(removed));
-            var member = Objects.requireNonNull(launcher.instance().api());
+            var member = Objects.requireNonNull(instance().api());
             var message = autoJoin.filter(mode -> member.serviceStatus().caughtUp())
                     .flatMap(mode -> mode.exitMessage(member));
             if (message.isPresent()) return end(NodeExit.REMOVED, new StartupException(message.get()));
@@ -224,7 +235,7 @@ public final class NodeSupervisor {
                     || !(cause instanceof StartupException failure)
                     || !failure.isLogRollback()) return end(NodeExit.FAILED, cause);
             try {
-                NodeLauncher.checkMayReplaceDisk(config, failure);
+                StartPlan.checkMayReplaceDisk(config, failure);
             } catch (StartupException withAdvice) {
                 return end(NodeExit.FAILED, withAdvice);
             }
@@ -256,9 +267,22 @@ public final class NodeSupervisor {
             return Behaviors.stopped();
         }
 
-        private void release() {
+        /** Returns the instance, once its member has sent a report. */
+        private synchronized NodeInstance instance() {
+            return Objects.requireNonNull(launched);
+        }
+
+        /** Stops the member gracefully, and releases its ports, files and memory. Idempotent. */
+        private synchronized void release() {
             hasExited = true;
-            launcher.close();
+            launched = null;
+            while (!cleanups.isEmpty()) {
+                try {
+                    cleanups.pop().run();
+                } catch (RuntimeException | Error e) {
+                    log.warn("failed to release a resource of the member", e);
+                }
+            }
         }
 
         @Override

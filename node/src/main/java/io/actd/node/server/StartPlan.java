@@ -1,6 +1,5 @@
 package io.actd.node.server;
 
-import io.actd.actors.Member;
 import io.actd.actors.bootstrap.StartMode;
 import io.actd.extensions.BadValueException;
 import io.actd.extensions.Url;
@@ -11,73 +10,52 @@ import io.actd.node.discovery.DiscoveryException;
 import io.actd.node.flag.ConfigException;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
-import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.TlsException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides from the data directory how a member starts: with its WAL, as a new member, or by rejoining its cluster with
- * an empty disk. Checks ports and files, starts one {@link NodeInstance}, and releases it again.
- * Thread-safe; the methods block.
+ * How a member starts, as its data directory decides: with its WAL, as a new member, or by rejoining its cluster with
+ * an empty disk.
  */
-final class NodeLauncher {
-    private static final Logger log = LoggerFactory.getLogger(NodeLauncher.class);
-
-    private final Failpoints failpoints;
-    private final HostProcess host;
-    private final Consumer<Member.Report> reports;
-    private final Deque<Runnable> cleanups = new ArrayDeque<>();
-    private @Nullable NodeInstance instance;
-    private boolean closed;
-
-    NodeLauncher(Failpoints failpoints, HostProcess host, Consumer<Member.Report> reports) {
-        this.failpoints = failpoints;
-        this.host = host;
-        this.reports = reports;
-    }
+record StartPlan(NodeConfig config, StartMode mode, Security security) {
+    private static final Logger log = LoggerFactory.getLogger(StartPlan.class);
 
     /**
-     * Starts the member, unless {@link #close} was called. With a discovery service it waits for all members, or until it is interrupted.
+     * Checks the ports and the files, and claims the data directory. With a discovery service it waits for all members,
+     * or until it is interrupted.
      *
      * @param wanted if it is a first start and there is a WAL, the member restarts instead
+     * @param onClose receives the action that releases the directory, which must also run if this method fails
      */
-    synchronized void launch(NodeConfig config, StartMode wanted) throws StartupException {
-        if (closed) return;
+    static StartPlan of(NodeConfig config, StartMode wanted, Environment environment, Consumer<Runnable> onClose)
+            throws StartupException {
         try {
-            var existing = supersededMarker(config);
-            if (existing.isPresent()) joinExisting(config, existing.get());
-            else start(config, wanted);
+            var existing = supersededMarker(config).orElse(null);
+            if (existing == null) return prepare(config, wanted, environment, onClose);
+            var joining = rejoinConfig(config, environment.disk(), existing);
+            var urls =
+                    existing.peerUrls().values().stream().flatMap(List::stream).toList();
+            return config.bootstrap().autoJoin().isPresent()
+                    ? prepare(config, new StartMode.Rejoin(urls), environment, onClose)
+                    : prepare(joining, new StartMode.Rejoin(List.of()), environment, onClose);
         } catch (ConfigException | DiscoveryException | TlsException e) {
             throw new StartupException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private void joinExisting(NodeConfig config, MarkerFile.Members existing)
-            throws StartupException, ConfigException, DiscoveryException, TlsException {
-        var joining = rejoinConfig(config, new SystemDisk(), existing);
-        var urls = existing.peerUrls().values().stream().flatMap(List::stream).toList();
-        if (config.bootstrap().autoJoin().isPresent()) start(config, new StartMode.Rejoin(urls));
-        else start(joining, new StartMode.Rejoin(List.of()));
-    }
-
-    private void start(NodeConfig given, StartMode wanted)
+    private static StartPlan prepare(
+            NodeConfig given, StartMode wanted, Environment environment, Consumer<Runnable> onClose)
             throws StartupException, ConfigException, DiscoveryException, TlsException {
         checkPorts(given.urls());
         DataDir.prepare(given.dataDir());
-        cleanups.push(DataDir.claim(given.dataDir()));
-        var environment = new Environment(host.clock(), new SystemDisk(), new SplittableRandom(), failpoints);
+        onClose.accept(DataDir.claim(given.dataDir()));
         new EtcdDataDirConverter(given, environment).prepare();
         Optional<WalMetadata> wal = wanted instanceof StartMode.Rejoin
                 ? Optional.empty()
@@ -88,27 +66,7 @@ final class NodeLauncher {
         var security = Security.open(config);
         // A member that has a WAL ignores the bootstrap flags (spec OP-32).
         if (wal.isEmpty() && config.bootstrap().autoJoin().isEmpty()) InitialCluster.check(config);
-        var mode = wal.<StartMode>map(StartMode.Restart::new).orElse(wanted);
-        instance = new NodeInstance(config, mode, security, failpoints, host, cleanups::push);
-        instance.start(InitialCluster.startFlags(config), reports);
-    }
-
-    /** Returns the instance, once its member has sent a report. */
-    synchronized NodeInstance instance() {
-        return Objects.requireNonNull(instance);
-    }
-
-    /** Stops the member gracefully, and releases its ports, files and memory. Idempotent. */
-    synchronized void close() {
-        closed = true;
-        instance = null;
-        while (!cleanups.isEmpty()) {
-            try {
-                cleanups.pop().run();
-            } catch (RuntimeException | Error e) {
-                log.warn("failed to release a resource of the member", e);
-            }
-        }
+        return new StartPlan(config, wal.<StartMode>map(StartMode.Restart::new).orElse(wanted), security);
     }
 
     /**
