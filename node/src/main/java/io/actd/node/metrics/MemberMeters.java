@@ -53,13 +53,9 @@ public final class MemberMeters implements MemberMetrics {
     private final MetricFamily<DistributionDataPoint> apply;
     private final Map<String, DistributionDataPoint> applied = new HashMap<>();
     private final Map<MemberCounter, CounterDataPoint> counters = new EnumMap<>(MemberCounter.class);
-    private final CounterDataPoint leaderChanges;
-    private final CounterDataPoint slowReadIndexes;
-    private final CounterDataPoint leasesGranted;
     private final GaugeDataPoint watchers;
     private final GaugeDataPoint slowWatchers;
     private final GaugeDataPoint watchStreams;
-    private final CounterDataPoint compactedRows;
     private final DistributionDataPoint compactions;
     private final DistributionDataPoint compactionBatches;
     private final DistributionDataPoint indexCompactions;
@@ -68,10 +64,7 @@ public final class MemberMeters implements MemberMetrics {
     private final DistributionDataPoint leaseTtls;
     private final GaugeDataPoint installing;
     private final MetricFamily<DistributionDataPoint> roundTrips;
-    private final CounterDataPoint repairedRecords;
-    private final CounterDataPoint replacedStores;
     private final MetricFamily<CounterDataPoint> failedPromotions;
-    private final CounterDataPoint slowApplies;
     private final SnapshotMeters snapshots;
     private final Duration slowApply;
     private final @Nullable Tracing tracing;
@@ -104,15 +97,9 @@ public final class MemberMeters implements MemberMetrics {
                 "op",
                 "success");
         for (var op : OPS) applied.put(op, apply.with("v3", op, "true"));
-        leaderChanges = registry.counter("etcd_server_leader_changes_seen_total", "Leader changes seen.");
-        slowReadIndexes =
-                registry.counter("etcd_server_slow_read_indexes_total", "ReadIndex requests that were retried.");
-        leasesGranted = registry.counter("etcd_debugging_lease_granted_total", "Leases granted.");
         watchers = registry.gauge("etcd_debugging_mvcc_watcher_total", "Active watchers.");
         slowWatchers = registry.gauge("etcd_debugging_mvcc_slow_watcher_total", "Unsynced watchers.");
         watchStreams = registry.gauge("etcd_debugging_mvcc_watch_stream_total", "Watch streams.");
-        compactedRows =
-                registry.counter("etcd_debugging_mvcc_db_compaction_keys_total", "Revisions removed by compactions.");
         compactions = registry.histogram(
                 "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
                 "Time to delete the revisions of a compaction.",
@@ -138,13 +125,8 @@ public final class MemberMeters implements MemberMetrics {
                 "Round-trip time of heartbeats, measured by the leader.",
                 HistogramBuckets.B2,
                 "To");
-        repairedRecords =
-                registry.counter("actd_store_repaired_records_total", "Damaged records that were fetched from a peer.");
-        replacedStores =
-                registry.counter("actd_store_replacements_total", "Corrupt stores that a snapshot has replaced.");
         failedPromotions =
                 registry.counters("etcd_server_learner_promote_failures", "Failed learner promotions.", "Reason");
-        slowApplies = registry.counter("etcd_server_slow_apply_total", "Applies that took too long.");
         snapshots = new SnapshotMeters(registry);
     }
 
@@ -194,7 +176,7 @@ public final class MemberMeters implements MemberMetrics {
 
     /** Spec OP-91. */
     private void logSlow(String op, long nanos) {
-        slowApplies.inc();
+        count(MemberCounter.SLOW_APPLIES, 1);
         log.atWarn()
                 .addKeyValue("took", Duration.ofNanos(nanos))
                 .addKeyValue("expected-duration", slowApply)
@@ -215,20 +197,23 @@ public final class MemberMeters implements MemberMetrics {
 
     @Override
     public void onEvent(MemberEvent event) {
-        if (event instanceof MemberEvent.LeaderChanged(var status) && status.hasLeader()) leaderChanges.inc();
-        if (event instanceof MemberEvent.RecordsRepaired repaired) repairedRecords.inc(repaired.count());
-        if (event instanceof MemberEvent.SnapshotInstalled(var wasCorrupt) && wasCorrupt) replacedStores.inc();
+        if (event instanceof MemberEvent.LeaderChanged(var status) && status.hasLeader())
+            count(MemberCounter.LEADER_CHANGES, 1);
+        if (event instanceof MemberEvent.RecordsRepaired repaired)
+            count(MemberCounter.RECORDS_REPAIRED, repaired.count());
+        if (event instanceof MemberEvent.SnapshotInstalled(var wasCorrupt) && wasCorrupt)
+            count(MemberCounter.STORES_REPLACED, 1);
     }
 
     @Override
     public void slowReadIndex() {
-        slowReadIndexes.inc();
+        count(MemberCounter.SLOW_READ_INDEXES, 1);
         log.warn("waiting for ReadIndex response took too long, retrying"); // spec OP-105
     }
 
     @Override
     public void leaseGranted(long ttlSeconds) {
-        leasesGranted.inc();
+        count(MemberCounter.LEASES_GRANTED, 1);
         leaseTtls.observe((double) ttlSeconds);
     }
 
@@ -256,7 +241,7 @@ public final class MemberMeters implements MemberMetrics {
 
     @Override
     public void compactedBatch(long records, long nanos) {
-        compactedRows.inc(records);
+        count(MemberCounter.REVISIONS_COMPACTED, records);
         compactionBatches.observe(nanos / 1e6);
     }
 

@@ -6,23 +6,19 @@ import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.persistence.identity.MemberIds;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The metrics of the peer network (spec operations.md §8.3). */
 final class PeerMeters implements PeerMetrics {
-    /** The counters of one peer, resolved once. */
-    private record Peer(
-            CounterDataPoint sentBytes,
-            CounterDataPoint sentFailures,
-            CounterDataPoint receivedBytes,
-            CounterDataPoint receivedFailures) {}
 
     private final MetricFamily<CounterDataPoint> sentBytes;
     private final MetricFamily<CounterDataPoint> sentFailures;
     private final MetricFamily<CounterDataPoint> receivedBytes;
     private final MetricFamily<CounterDataPoint> receivedFailures;
     private final MetricFamily<GaugeDataPoint> reachable;
-    private final ConcurrentHashMap<Long, Peer> peers = new ConcurrentHashMap<>();
+    private final Map<Long, String> labels = new ConcurrentHashMap<>();
 
     PeerMeters(MetricRegistry registry) {
         sentBytes = registry.counters("etcd_network_peer_sent_bytes_total", "Bytes sent to a peer.", "To");
@@ -37,22 +33,22 @@ final class PeerMeters implements PeerMetrics {
 
     @Override
     public void sent(long peer, long bytes) {
-        peer(peer).sentBytes().inc(bytes);
+        sentBytes.with(label(peer)).inc(bytes);
     }
 
     @Override
     public void received(long peer, long bytes) {
-        peer(peer).receivedBytes().inc(bytes);
+        receivedBytes.with(label(peer)).inc(bytes);
     }
 
     @Override
     public void sendFailed(long peer) {
-        peer(peer).sentFailures().inc();
+        sentFailures.with(label(peer)).inc();
     }
 
     @Override
     public void receiveFailed(long peer) {
-        peer(peer).receivedFailures().inc();
+        receivedFailures.with(label(peer)).inc();
     }
 
     @Override
@@ -65,16 +61,12 @@ final class PeerMeters implements PeerMetrics {
         reachable.remove(MemberIds.hex(peer));
     }
 
-    private Peer peer(long id) {
-        return peers.computeIfAbsent(id, this::counters);
-    }
-
-    private Peer counters(long id) {
-        var label = MemberIds.hex(id);
-        return new Peer(
-                sentBytes.with(label),
-                sentFailures.with(label),
-                receivedBytes.with(label),
-                receivedFailures.with(label));
+    /** Returns the label of a peer. All its counters are exported from the first call on. */
+    private String label(long peer) {
+        return labels.computeIfAbsent(peer, id -> {
+            var label = MemberIds.hex(id);
+            for (var counters : List.of(sentBytes, sentFailures, receivedBytes, receivedFailures)) counters.with(label);
+            return label;
+        });
     }
 }
