@@ -1,7 +1,7 @@
 package io.actd.persistence.bbolt;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.nio.ByteOrder;
 
 /** A branch or leaf page, including its overflow pages (spec FM-52, FM-55). */
 final class Page {
@@ -14,9 +14,7 @@ final class Page {
     static final int BUCKET = 0x01;
 
     private final long id;
-    private final byte[] array;
-    private final int from;
-    private final int length;
+    private final ByteBuffer bytes;
     private final boolean leaf;
     private final int count;
 
@@ -28,28 +26,17 @@ final class Page {
      */
     Page(long id, ByteBuffer bytes) throws CorruptBoltFileException {
         this.id = id;
-        this.array = bytes.array();
-        this.from = bytes.arrayOffset();
-        this.length = bytes.limit();
-        int flags = intAt(8) & 0xffff;
+        this.bytes = bytes.order(ByteOrder.LITTLE_ENDIAN);
+        int flags = bytes.getInt(8) & 0xffff;
         if (flags != BRANCH && flags != LEAF) {
             throw new CorruptBoltFileException(
                     id, "neither branch nor leaf, but flags 0x" + Integer.toHexString(flags));
         }
         this.leaf = flags == LEAF;
-        this.count = intAt(10) & 0xffff;
-        if (HEADER_BYTES + (long) ELEMENT_BYTES * count > length) {
-            throw new CorruptBoltFileException(id, count + " items do not fit into " + length + " bytes");
+        this.count = bytes.getInt(10) & 0xffff;
+        if (HEADER_BYTES + (long) ELEMENT_BYTES * count > bytes.limit()) {
+            throw new CorruptBoltFileException(id, count + " items do not fit into " + bytes.limit() + " bytes");
         }
-    }
-
-    /**
-     * Reads a little-endian int; 16-bit fields are masked by the caller. Plain array access is fast even before the JIT
-     * has warmed up.
-     */
-    private int intAt(int at) {
-        int i = from + at;
-        return (array[i] & 0xff) | (array[i + 1] & 0xff) << 8 | (array[i + 2] & 0xff) << 16 | array[i + 3] << 24;
     }
 
     boolean isLeaf() {
@@ -67,29 +54,31 @@ final class Page {
     byte[] key(int i) throws CorruptBoltFileException {
         int element = element(i);
         return leaf
-                ? copy(element, intAt(element + 4), 0, intAt(element + 8))
-                : copy(element, intAt(element), 0, intAt(element + 4));
+                ? copy(element, bytes.getInt(element + 4), 0, bytes.getInt(element + 8))
+                : copy(element, bytes.getInt(element), 0, bytes.getInt(element + 4));
     }
 
     /** Returns the value of a leaf element. */
     byte[] value(int i) throws CorruptBoltFileException {
         int element = element(i);
-        return copy(element, intAt(element + 4), intAt(element + 8), intAt(element + 12));
+        return copy(element, bytes.getInt(element + 4), bytes.getInt(element + 8), bytes.getInt(element + 12));
     }
 
     /** Returns the page number of a branch element. */
     long child(int i) {
-        return Integer.toUnsignedLong(intAt(element(i) + 8)) | (long) intAt(element(i) + 12) << 32;
+        return bytes.getLong(element(i) + 8);
     }
 
     /** Positions are relative to the element, and all sizes are unsigned. */
     private byte[] copy(int element, int position, int skipped, int size) throws CorruptBoltFileException {
         long begin = element + Integer.toUnsignedLong(position) + Integer.toUnsignedLong(skipped);
         long end = begin + Integer.toUnsignedLong(size);
-        if (end > length) {
+        if (end > bytes.limit()) {
             throw new CorruptBoltFileException(
                     id, "item " + (element - HEADER_BYTES) / ELEMENT_BYTES + " reaches beyond the page");
         }
-        return Arrays.copyOfRange(array, from + (int) begin, from + (int) end);
+        var copy = new byte[size];
+        bytes.get((int) begin, copy);
+        return copy;
     }
 }
