@@ -66,6 +66,7 @@ final class PeerMessageRouter implements PeerListener {
         if (to == null) return;
         switch (message) {
             case PeerMessage.Raft raft -> {
+                connections.recordRaftMessage();
                 if (accepts(raft.message())) to.raftNode().tell(new RaftNode.Receive(raft.message()));
             }
             case PeerMessage.LeaderRequest request -> to.forwarder().tell(new LeaderForwarder.PeerRequest(request));

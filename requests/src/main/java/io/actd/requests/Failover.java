@@ -48,12 +48,12 @@ final class Failover {
 
     private static final int MAX_REMEMBERED_CALLS = 4096;
 
-    /** While one entry has taken this long, the store may be about to stall. */
-    private static final long SLOW_APPLY_NANOS = 100_000_000;
-
     private record Attempts(long firstNanos, AtomicInteger count) {}
 
     private final MemberApi member;
+
+    /** If the peers are silent or one entry is being applied for this long, the member may soon refuse calls. */
+    private final long suspectNanos;
 
     /** The endless streams, and the calls that wait. Their order keeps a simulation repeatable. */
     private final Set<Call> open = Collections.synchronizedSet(new LinkedHashSet<>());
@@ -61,8 +61,9 @@ final class Failover {
     /** The calls of Go clients that were just refused, by a hash of their connection, request and deadline. */
     private final Map<Integer, Attempts> refused;
 
-    Failover(MemberApi member) {
+    Failover(MemberApi member, Duration electionTimeout) {
         this.member = member;
+        this.suspectNanos = electionTimeout.toNanos() / 3;
         this.refused = CacheBuilder.newBuilder()
                 .maximumSize(MAX_REMEMBERED_CALLS)
                 .expireAfterAccess(Duration.ofSeconds(1))
@@ -119,7 +120,9 @@ final class Failover {
         if (!member.status().hasLeader()) return true;
         var fitness = fitness();
         return fitness.othersMayServe()
-                && (fitness.has(Problem.HUNG) || member.state().applyingNanos() > SLOW_APPLY_NANOS);
+                && (fitness.has(Problem.HUNG)
+                        || member.state().applyingNanos() > suspectNanos
+                        || member.connections().nanosSinceRaftMessage() > suspectNanos);
     }
 
     /** A voter's open calls continue after it has installed a snapshot. */

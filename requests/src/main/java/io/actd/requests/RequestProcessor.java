@@ -69,7 +69,7 @@ public final class RequestProcessor {
         this.authenticator = new Authenticator(member, settings.auth());
         this.scheduler = new Scheduler(system, member);
         this.proposer = new Proposer(member, settings.limits(), system.executionContext());
-        this.failover = new Failover(member);
+        this.failover = new Failover(member, settings.electionTimeout());
     }
 
     /**

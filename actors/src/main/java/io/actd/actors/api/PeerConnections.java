@@ -25,6 +25,7 @@ public final class PeerConnections {
     private final ConcurrentHashMap<Long, HealthReport> health = new ConcurrentHashMap<>();
     private final Clock clock;
     private final long idleTimeoutNanos;
+    private volatile long raftMessageNanos;
 
     /**
      * Creates a tracker with no connected peers.
@@ -43,6 +44,16 @@ public final class PeerConnections {
         if (previous == null) byPeer.put(peer, new Activity(now, now, 0));
         else if (isIdle(previous, now)) byPeer.put(peer, new Activity(now, now, previous.disconnects() + 1));
         else byPeer.put(peer, new Activity(previous.firstNanos(), now, previous.disconnects()));
+    }
+
+    /** Records that a message of Raft has arrived from any peer. */
+    public void recordRaftMessage() {
+        raftMessageNanos = clock.nanoTime();
+    }
+
+    /** Returns for how long a follower has not heard its leader, or a leader any follower, in nanoseconds. */
+    public long nanosSinceRaftMessage() {
+        return clock.nanoTime() - raftMessageNanos;
     }
 
     /** Records that this peer has responded to a heartbeat, so that Raft messages pass in both directions. */

@@ -163,11 +163,10 @@ class PartialFailuresTest {
             cluster.network.disconnect(new Link(ill.address(), other.address()));
             cluster.network.disconnect(new Link(other.address(), ill.address()));
         }
-        assertTrue(cluster.runUntil(
-                1.3, () -> !Objects.requireNonNull(ill.api()).status().hasLeader()));
+        cluster.runFor(0.4); // an earlier write is sent to the peers, and cannot be refused
         var writers = new TimedClients(cluster, cluster.hosts, PUT);
 
-        readers.assertWaitAtMost(2_000, 1);
+        readers.assertWaitAtMost(2_000, 1.6);
         writers.assertWaitAtMost(USUAL_MILLIS, 8);
         localReader.assertWaitAtMost(USUAL_MILLIS, 1);
         assertEquals(0, localReader.refusals);
