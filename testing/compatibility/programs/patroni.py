@@ -31,6 +31,7 @@ urls = env["ETCDCTL_ENDPOINTS"].split(",")
 store = {"hosts": [url.split("//")[1] for url in urls], "protocol": urls[0].split(":")[0]}
 if "ETCDCTL_USER" in env:
     store |= {"username": env["ETCDCTL_USER"], "password": env["ETCDCTL_PASSWORD"]}
+if "ETCDCTL_CACERT" in env:
     store |= {"cacert": env["ETCDCTL_CACERT"], "cert": env["ETCDCTL_CERT"], "key": env["ETCDCTL_KEY"]}
 
 
