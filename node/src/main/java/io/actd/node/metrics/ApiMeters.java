@@ -52,7 +52,7 @@ final class ApiMeters implements ApiMetrics {
     private final @Nullable MetricFamily<DistributionDataPoint> handlingTimes;
     private final CounterDataPoint bytesReceived;
     private final CounterDataPoint bytesSent;
-    private final DefragMeters defrags;
+    private final MemberMeters member;
     private final MetricFamily<CounterDataPoint> clientRequests;
     private final MetricFamily<DistributionDataPoint> ranges;
     private final DistributionDataPoint successfulRanges;
@@ -69,8 +69,8 @@ final class ApiMeters implements ApiMetrics {
     private final Map<Priority, CounterDataPoint> rejections = new EnumMap<>(Priority.class);
 
     /** @param tracing null if tracing is disabled */
-    ApiMeters(MetricRegistry registry, DefragMeters defrags, Observability settings, @Nullable Tracing tracing) {
-        this.defrags = defrags;
+    ApiMeters(MetricRegistry registry, MemberMeters member, Observability settings, @Nullable Tracing tracing) {
+        this.member = member;
         this.tracing = tracing;
         this.slowUnary = settings.slowUnaryRequest();
         this.registry = registry;
@@ -155,7 +155,7 @@ final class ApiMeters implements ApiMetrics {
 
     @Override
     public void timeDefragmentation(Runnable defragmentation) {
-        defrags.time(defragmentation);
+        member.timeDefragmentation(defragmentation);
     }
 
     @Override

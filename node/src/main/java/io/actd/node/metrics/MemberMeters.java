@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +61,8 @@ public final class MemberMeters implements MemberMetrics {
     private final DistributionDataPoint compactionBatches;
     private final DistributionDataPoint indexCompactions;
     private final GaugeDataPoint lastCompaction;
-    private final DefragMeters defrags;
+    private final DistributionDataPoint defrags;
+    private final AtomicInteger runningDefrags = new AtomicInteger();
     private final DistributionDataPoint leaseTtls;
     private final GaugeDataPoint installing;
     private final MetricFamily<DistributionDataPoint> roundTrips;
@@ -76,8 +78,7 @@ public final class MemberMeters implements MemberMetrics {
      * @param slowApply applies that take longer are counted and logged (spec OP-91)
      * @param tracing null if tracing is disabled
      */
-    MemberMeters(MetricRegistry registry, DefragMeters defrags, Duration slowApply, @Nullable Tracing tracing) {
-        this.defrags = defrags;
+    MemberMeters(MetricRegistry registry, Duration slowApply, @Nullable Tracing tracing) {
         this.tracing = tracing;
         this.slowApply = slowApply;
         for (var counter : MemberCounter.values())
@@ -115,6 +116,12 @@ public final class MemberMeters implements MemberMetrics {
         lastCompaction = registry.gauge(
                 "etcd_debugging_mvcc_db_compaction_last",
                 "Unix time of the last compaction; 0 if none since the start.");
+        registry.gauge(
+                "etcd_disk_defrag_inflight",
+                "1 while the store is defragmented.",
+                () -> Math.min(1, runningDefrags.get()));
+        defrags = registry.histogram(
+                "etcd_disk_backend_defrag_duration_seconds", "Time to defragment the store.", HistogramBuckets.B5);
         leaseTtls = registry.histogram(
                 "etcd_debugging_lease_ttl_total",
                 "TTLs of granted leases, in seconds.",
@@ -254,7 +261,12 @@ public final class MemberMeters implements MemberMetrics {
 
     @Override
     public void timeDefragmentation(Runnable defragmentation) {
-        defrags.time(defragmentation);
+        runningDefrags.incrementAndGet();
+        try {
+            defrags.time(defragmentation);
+        } finally {
+            runningDefrags.decrementAndGet();
+        }
     }
 
     @Override

@@ -34,9 +34,8 @@ public record NodeMetrics(
         var registry = new MetricRegistry();
         // The OpenTelemetry SDK is loaded only if tracing is enabled.
         var tracing = config.flags().bool("enable-distributed-tracing") ? new Tracing(config.flags()) : null;
-        var defrags = new DefragMeters(registry);
-        var member = new MemberMeters(registry, defrags, config.observability().slowApply(), tracing);
-        var api = new ApiMeters(registry, defrags, config.observability(), tracing);
+        var member = new MemberMeters(registry, config.observability().slowApply(), tracing);
+        var api = new ApiMeters(registry, member, config.observability(), tracing);
         registry.counter("actd_log_dropped_total", "Log lines dropped.", LogOutput::droppedLines);
         registry.registerProcessMetrics();
         registerGoRuntime(registry);
