@@ -21,6 +21,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * already complete when it returns them. Events are never serialized. Sequence numbers are not stored: the recovered
  * content is replayed once, as batches numbered from 1, and writes continue from there. Deletion is a no-op, because
  * snapshots release segments. A failed write or sync stops the persistent actor, and every later write fails too.
+ * Pekko turns an exception that a method throws into a failed future.
  */
 public final class WalJournal extends AsyncWriteJournal {
     /** The only persistence id. */
@@ -39,14 +40,10 @@ public final class WalJournal extends AsyncWriteJournal {
 
     @Override
     public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> messages) {
-        try {
-            for (var write : messages) {
-                for (var event : CollectionConverters.asJava(write.payload())) append(event);
-            }
-            return Futures.successful(List.of());
-        } catch (RuntimeException e) {
-            return Futures.failed(e);
+        for (var write : messages) {
+            for (var event : CollectionConverters.asJava(write.payload())) append(event);
         }
+        return Futures.successful(List.of());
     }
 
     @Override
@@ -56,28 +53,20 @@ public final class WalJournal extends AsyncWriteJournal {
 
     @Override
     public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-        try {
-            return Futures.successful(sequenceNr == 0 ? recovered(persistenceId).size() : sequenceNr);
-        } catch (RuntimeException e) {
-            return Futures.failed(e);
-        }
+        return Futures.successful(sequenceNr == 0 ? recovered(persistenceId).size() : sequenceNr);
     }
 
     @Override
     public Future<Void> doAsyncReplayMessages(
             String persistenceId, long fromSequenceNr, long toSequenceNr, long max, Consumer<PersistentRepr> replay) {
-        try {
-            var batches = recovered(persistenceId);
-            for (long nr = Math.max(1, fromSequenceNr); nr <= Math.min(toSequenceNr, batches.size()); nr++) {
-                replay.accept(repr(batches.get((int) nr - 1), nr));
-            }
-            sequenceNr = batches.size();
-            toReplay = null;
-            wal().releaseRecovered();
-            return Futures.successful(null);
-        } catch (RuntimeException e) {
-            return Futures.failed(e);
+        var batches = recovered(persistenceId);
+        for (long nr = Math.max(1, fromSequenceNr); nr <= Math.min(toSequenceNr, batches.size()); nr++) {
+            replay.accept(repr(batches.get((int) nr - 1), nr));
         }
+        sequenceNr = batches.size();
+        toReplay = null;
+        wal().releaseRecovered();
+        return Futures.successful(null);
     }
 
     private void append(PersistentRepr event) {
