@@ -82,19 +82,22 @@ final class MemberActors {
     private final OperationTimer walTimer;
     private final OperationTimer flushTimer;
     private final PeerTransport peers;
-    private final PeerListUpdater peerList;
-    private final ActorRef<RaftNode.Command> raftNode;
-    private final ActorRef<HealthMonitor.Command> healthMonitor;
-    private final ActorRef<WatchHub.Command> watchHub;
-    private final ActorRef<LeaderForwarder.Command> forwarder;
-    private final ActorRef<Lessor.Command> lessor;
-    private final ActorRef<StoreFlusher.Command> flusher;
-    private final ActorRef<SnapshotReceiver.Command> receiver;
+    final PeerListUpdater peerList;
+    final PeerQueries queries;
+    final StatusExchange statuses;
+    final Consumer<Reachability> onReachability;
+    final ActorRef<RaftNode.Command> raftNode;
+    final ActorRef<HealthMonitor.Command> healthMonitor;
+    final ActorRef<WatchHub.Command> watchHub;
+    final ActorRef<LeaderForwarder.Command> forwarder;
+    final ActorRef<Lessor.Command> lessor;
+    final ActorRef<StoreFlusher.Command> flusher;
+    final ActorRef<SnapshotReceiver.Command> receiver;
     private final ActorRef<AttributePublisher.Command> publisher;
-    private final ActorRef<CorruptionChecker.Command> corruptionChecker;
+    final ActorRef<CorruptionChecker.Command> corruptionChecker;
 
     /** Null for a moment after the applier has started. */
-    private volatile @Nullable ActorRef<StoreRepairer.Command> repairer;
+    volatile @Nullable ActorRef<StoreRepairer.Command> repairer;
 
     private boolean announcesLeaving;
 
@@ -154,14 +157,13 @@ final class MemberActors {
                 RaftNode.create(raftNodeDependencies(snapshots, walReader)),
                 "raft-node",
                 DispatcherSelector.fromConfig("actd.raft-dispatcher"));
-        var queries = new PeerQueries(
+        this.queries = new PeerQueries(
                 identity.memberId(),
                 peers,
                 context.getSystem(),
                 environment.clock().nanoTime());
-        var statuses = new StatusExchange(facade, config, queries);
-        facade.attach(new MemberFacade.ActorRefs(
-                raftNode, watchHub, lessor, flusher, forwarder, statuses, queries, peerList));
+        this.statuses = new StatusExchange(facade, config, queries);
+        facade.attach(this); // it may use only the fields that are set by now
         this.corruptionChecker =
                 spawnRestarting(corruptionChecker(), "corruption-checker", CorruptionChecker.dispatcher());
         Runnable checkStore = () -> raftNode.tell(new RaftNode.ToApplier(new Applier.CheckStore()));
@@ -169,15 +171,8 @@ final class MemberActors {
                 facade, peers, environment, config.electionTimeout(), checkStore, this::onMeasured);
         this.repairer = spawnRestarting(StoreRepairer.create(repairs), "store-repairer", StoreRepairer.dispatcher());
         this.healthMonitor = spawnHealthMonitor();
-        routes.attach(new PeerMessageRouter.ActorRefs(
-                raftNode,
-                forwarder,
-                receiver,
-                corruptionChecker,
-                repairer,
-                healthMonitor,
-                peerList::introduce,
-                startMembershipController()));
+        this.onReachability = startMembershipController();
+        routes.attach(this);
         var storage = new SpaceMonitor.Storage(environment.disk(), files.wal(), flusher, snapshots.room());
         var spaceMonitor = SpaceMonitor.create(facade, config, storage, this::onMeasured);
         context.spawn(

@@ -17,9 +17,7 @@ import io.actd.actors.api.TransferReason;
 import io.actd.actors.applier.Applier;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.applier.StoreFlusher;
-import io.actd.actors.cluster.PeerListUpdater;
 import io.actd.actors.cluster.ReconfigurationChecks;
-import io.actd.actors.cluster.StatusExchange;
 import io.actd.actors.forwarding.LeaderForwarder;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.member.MemberApi;
@@ -83,19 +81,6 @@ final class MemberFacade implements MemberApi {
     /** The callers have deadlines of their own, and a compaction of a large store takes long. */
     private static final Duration ASK_TIMEOUT = Duration.ofDays(1);
 
-    /**
-     * The actors behind the facade. They depend on the facade themselves, so they are attached after they are spawned.
-     */
-    record ActorRefs(
-            ActorRef<RaftNode.Command> raftNode,
-            ActorRef<WatchHub.Command> watchHub,
-            ActorRef<Lessor.Command> lessor,
-            ActorRef<StoreFlusher.Command> flusher,
-            ActorRef<LeaderForwarder.Command> forwarder,
-            StatusExchange statuses,
-            PeerQueries queries,
-            PeerListUpdater peerList) {}
-
     private final long memberId;
     private final long clusterId;
     private final Clock clock;
@@ -118,7 +103,7 @@ final class MemberFacade implements MemberApi {
     private volatile RaftStatus status = RaftStatus.STARTING;
 
     private volatile @Nullable MemberFiles files;
-    private volatile @Nullable ActorRefs actors;
+    private volatile @Nullable MemberActors actors;
     private volatile Reachability reachability = Reachability.NONE;
 
     private volatile @Nullable Problem storeFault;
@@ -155,7 +140,7 @@ final class MemberFacade implements MemberApi {
     }
 
     /** Publishes the actors; client requests may arrive afterwards. */
-    void attach(ActorRefs all) {
+    void attach(MemberActors all) {
         actors = all;
     }
 
@@ -199,7 +184,7 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public void introduce(PeerAddress found) {
-        actors().peerList().onFound(found);
+        actors().peerList.onFound(found);
     }
 
     @Override
@@ -213,7 +198,7 @@ final class MemberFacade implements MemberApi {
         pending.rejectAll(EtcdError.STOPPED);
     }
 
-    private ActorRefs actors() {
+    private MemberActors actors() {
         return Objects.requireNonNull(actors, "the member is not open yet");
     }
 
@@ -254,7 +239,7 @@ final class MemberFacade implements MemberApi {
         if (closed) {
             callback.complete(Outcome.failure(EtcdError.STOPPED));
         } else if (pending.add(requestId, callback, clock.nanoTime(), heldBytes, retryable)) {
-            actors().raftNode().tell(request);
+            actors().raftNode.tell(request);
             // If the facade was closed concurrently, no actor would complete the request that was just added.
             if (closed) pending.rejectAll(EtcdError.STOPPED);
         } else {
@@ -294,11 +279,11 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public void leases(ResponseCallback callback) {
-        actors().lessor().tell(new Lessor.ListLeases(callback));
+        actors().lessor.tell(new Lessor.ListLeases(callback));
     }
 
     private void forward(Message.Builder request, ResponseCallback callback) {
-        actors().forwarder().tell(new LeaderForwarder.Forward(request.build(), callback));
+        actors().forwarder.tell(new LeaderForwarder.Forward(request.build(), callback));
     }
 
     private void proposeChange(MemberChange change, ResponseCallback callback) {
@@ -320,12 +305,12 @@ final class MemberFacade implements MemberApi {
                 () -> submitControlRequest(callback, requestId -> new RaftNode.TransferLeadership(to, requestId));
         // The clients that know only a stopping member need the whole TTL, which its successor then gives them.
         if (closed || reason == TransferReason.SHUTDOWN) transfer.run();
-        else actors().lessor().tell(new Lessor.HandOver(transfer));
+        else actors().lessor.tell(new Lessor.HandOver(transfer));
     }
 
     @Override
     public CompletionStage<Set<Long>> findReplicas(long index) {
-        return ask(actors().raftNode(), replyTo -> new RaftNode.FindReplicas(index, replyTo));
+        return ask(actors().raftNode, replyTo -> new RaftNode.FindReplicas(index, replyTo));
     }
 
     /** Pekko reports an actor that has already terminated as a timeout. */
@@ -351,7 +336,7 @@ final class MemberFacade implements MemberApi {
             waitingReads.decrementAndGet();
             task.reject(EtcdError.TOO_MANY_REQUESTS);
         } else {
-            actors().raftNode().tell(new RaftNode.Read(new AdmittedRead(task), clock.nanoTime()));
+            actors().raftNode.tell(new RaftNode.Read(new AdmittedRead(task), clock.nanoTime()));
         }
     }
 
@@ -399,7 +384,7 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public CompletionStage<MemberStatus> statusOf(long id) {
-        return actors().statuses().statusOf(id);
+        return actors().statuses.statusOf(id);
     }
 
     @Override
@@ -444,7 +429,7 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public ActorRef<WatchHub.Command> watchHub() {
-        return actors().watchHub();
+        return actors().watchHub;
     }
 
     @Override
@@ -459,14 +444,14 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public CompletionStage<Done> afterCompaction() {
-        return ask(actors().flusher(), StoreFlusher.AfterCompaction::new);
+        return ask(actors().flusher, StoreFlusher.AfterCompaction::new);
     }
 
     @Override
     public CompletionStage<Done> afterFlush() {
         long index = state().appliedIndex();
-        actors().raftNode().tell(new RaftNode.ToApplier(new Applier.FlushDue()));
-        return ask(actors().flusher(), replyTo -> new StoreFlusher.AfterFlush(index, replyTo));
+        actors().raftNode.tell(new RaftNode.ToApplier(new Applier.FlushDue()));
+        return ask(actors().flusher, replyTo -> new StoreFlusher.AfterFlush(index, replyTo));
     }
 
     @Override
@@ -476,6 +461,6 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public PeerQueries queries() {
-        return actors().queries();
+        return actors().queries;
     }
 }

@@ -1,5 +1,7 @@
 package io.actd.actors;
 
+import static java.util.Objects.requireNonNull;
+
 import io.actd.actors.api.HealthReport;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.PeerConnections;
@@ -18,7 +20,6 @@ import io.actd.protocol.ServerVersion;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.raft.Event;
 import io.actd.raft.Message;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -29,33 +30,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Until the actors are attached it drops every message, as if the process had not started yet.
  */
 final class PeerMessageRouter implements PeerListener {
-    /**
-     * The destinations of peer messages.
-     *
-     * @param introductions receives the addresses that senders advertise; must not block
-     * @param reachability receives Pekko Cluster's view; must not block
-     */
-    record ActorRefs(
-            ActorRef<RaftNode.Command> raftNode,
-            ActorRef<LeaderForwarder.Command> forwarder,
-            ActorRef<SnapshotReceiver.Command> receiver,
-            ActorRef<CorruptionChecker.Command> corruption,
-            ActorRef<StoreRepairer.Command> repairer,
-            ActorRef<HealthMonitor.Command> health,
-            Consumer<PeerAddress> introductions,
-            Consumer<Reachability> reachability) {}
 
     private final MemberFacade member;
     private final PeerConnections connections;
 
-    private volatile @Nullable ActorRefs actors;
+    private volatile @Nullable MemberActors actors;
 
     PeerMessageRouter(MemberFacade member) {
         this.member = member;
         this.connections = member.connections();
     }
 
-    void attach(ActorRefs all) {
+    void attach(MemberActors all) {
         actors = all;
     }
 
@@ -67,10 +53,10 @@ final class PeerMessageRouter implements PeerListener {
         switch (message) {
             case PeerMessage.Raft raft -> {
                 connections.recordRaftMessage();
-                if (accepts(raft.message())) to.raftNode().tell(new RaftNode.Receive(raft.message()));
+                if (accepts(raft.message())) to.raftNode.tell(new RaftNode.Receive(raft.message()));
             }
-            case PeerMessage.LeaderRequest request -> to.forwarder().tell(new LeaderForwarder.PeerRequest(request));
-            case PeerMessage.LeaderResponse response -> to.forwarder().tell(new LeaderForwarder.PeerResponse(response));
+            case PeerMessage.LeaderRequest request -> to.forwarder.tell(new LeaderForwarder.PeerRequest(request));
+            case PeerMessage.LeaderResponse response -> to.forwarder.tell(new LeaderForwarder.PeerResponse(response));
             case PeerMessage.LeaderBatch batch -> {
                 batch.requests().forEach(this::onMessage);
                 batch.responses().forEach(this::onMessage);
@@ -79,30 +65,32 @@ final class PeerMessageRouter implements PeerListener {
                 member.listener().onEvent(new MemberEvent.PeerLeft(leaving.body()));
                 connections.recordShutdown(leaving.from());
 
-                to.raftNode().tell(new RaftNode.PeerLeft(leaving.from()));
+                to.raftNode.tell(new RaftNode.PeerLeft(leaving.from()));
             }
-            case PeerMessage.ProposalsRejected failure -> to.raftNode().tell(new RaftNode.ProposalsRejected(failure));
+            case PeerMessage.ProposalsRejected failure -> to.raftNode.tell(new RaftNode.ProposalsRejected(failure));
             case PeerMessage.RepeatedProposal repeated ->
-                to.raftNode().tell(new RaftNode.ProposalResent(repeated.proposal()));
+                to.raftNode.tell(new RaftNode.ProposalResent(repeated.proposal()));
             case PeerMessage.Alive alive -> onAlive(alive.from(), alive.body(), to);
 
             case PeerMessage.Query query -> member.queries().onQuery(query);
             case PeerMessage.QueryResponse response -> member.queries().onResponse(response);
-            case PeerMessage.CorruptionCheck check -> to.corruption().tell(new CorruptionChecker.FromPeer(check));
-            case PeerMessage.RecordRequest request -> to.repairer().tell(new StoreRepairer.Requested(request));
-            case PeerMessage.RecordResponse response -> to.repairer().tell(new StoreRepairer.Received(response));
-            case PeerMessage.SnapshotChunk chunk -> to.receiver().tell(new SnapshotReceiver.Chunk(chunk));
-            case PeerMessage.SnapshotAck ack -> to.raftNode().tell(new RaftNode.SnapshotAcknowledged(ack));
+            case PeerMessage.CorruptionCheck check -> to.corruptionChecker.tell(new CorruptionChecker.FromPeer(check));
+            case PeerMessage.RecordRequest request ->
+                requireNonNull(to.repairer).tell(new StoreRepairer.Requested(request));
+            case PeerMessage.RecordResponse response ->
+                requireNonNull(to.repairer).tell(new StoreRepairer.Received(response));
+            case PeerMessage.SnapshotChunk chunk -> to.receiver.tell(new SnapshotReceiver.Chunk(chunk));
+            case PeerMessage.SnapshotAck ack -> to.raftNode.tell(new RaftNode.SnapshotAcknowledged(ack));
         }
     }
 
-    private void onAlive(long peer, PeerProto.Alive alive, ActorRefs to) {
+    private void onAlive(long peer, PeerProto.Alive alive, MemberActors to) {
         if (!alive.getVersion().isEmpty()) connections.recordVersion(peer, ServerVersion.parse(alive.getVersion()));
-        to.introductions().accept(new PeerAddress(peer, alive.getPeerUrlsList()));
+        to.peerList.introduce(new PeerAddress(peer, alive.getPeerUrlsList()));
         connections.recordHealth(peer, HealthReport.decode(alive.getHealth()));
-        to.health().tell(new HealthMonitor.Reported(peer, alive.getHealth()));
+        to.healthMonitor.tell(new HealthMonitor.Reported(peer, alive.getHealth()));
         if (alive.getRevisionsCount() > 0)
-            to.corruption().tell(new CorruptionChecker.Revisions(peer, alive.getRevisionsMap()));
+            to.corruptionChecker.tell(new CorruptionChecker.Revisions(peer, alive.getRevisionsMap()));
     }
 
     /**
@@ -118,7 +106,7 @@ final class PeerMessageRouter implements PeerListener {
     @Override
     public void onUnreachable(long peer) {
         var to = actors;
-        if (to != null) to.raftNode().tell(new RaftNode.PeerUnreachable(peer));
+        if (to != null) to.raftNode.tell(new RaftNode.PeerUnreachable(peer));
     }
 
     @Override
@@ -126,22 +114,21 @@ final class PeerMessageRouter implements PeerListener {
         connections.recordShutdown(peer);
         var to = actors;
         if (to == null) return;
-        to.raftNode()
-                .tell(new RaftNode.PeerDown(
-                        new Event.PeerDown(peer, member.voters().prefersAnotherLeader())));
+        to.raftNode.tell(
+                new RaftNode.PeerDown(new Event.PeerDown(peer, member.voters().prefersAnotherLeader())));
     }
 
     @Override
     public void onUnsent(PeerMessage message) {
         var to = actors;
         if (to != null && message instanceof PeerMessage.Raft(Message.ForwardedProposal proposal))
-            to.raftNode().tell(new RaftNode.ProposalUnsent(proposal));
+            to.raftNode.tell(new RaftNode.ProposalUnsent(proposal));
     }
 
     @Override
     public void onReachability(Reachability reachability) {
         var to = actors;
-        if (to != null) to.reachability().accept(reachability);
+        if (to != null) to.onReachability.accept(reachability);
     }
 
     @Override
