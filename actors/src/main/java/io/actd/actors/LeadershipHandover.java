@@ -4,13 +4,13 @@ import io.actd.actors.api.TransferReason;
 import io.actd.actors.health.Verdict.Handover;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.Voters;
+import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.protocol.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Limits: gives up after two election timeouts. On failure: stopped, like after a failed transfer.
  */
-final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandover.Command> {
+final class LeadershipHandover extends AbstractTimerBehavior<LeadershipHandover.Command> {
     private static final Logger log = LoggerFactory.getLogger(LeadershipHandover.class);
 
     sealed interface Command {}
@@ -43,7 +43,6 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-    private final TimerScheduler<Command> timers;
     private final MemberFacade member;
     private final TransferReason reason;
     private final long commitIndex;
@@ -55,9 +54,8 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
 
     private LeadershipHandover(
             ActorContext<Command> context, TimerScheduler<Command> timers, MemberFacade member, Handover handover) {
-        super(context);
+        super(context, timers);
         this.reason = handover.reason();
-        this.timers = timers;
         this.member = member;
 
         this.commitIndex = member.status().commitIndex();
@@ -66,12 +64,12 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
 
     static Behavior<Command> create(MemberFacade member, MemberConfig config, Handover handover) {
         var electionTimeout = config.electionTimeout();
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+        return setup((context, timers) -> {
             timers.startSingleTimer(Timer.STOP_PREFERRING, electionTimeout.dividedBy(2));
             timers.startSingleTimer(Timer.GIVE_UP, electionTimeout.multipliedBy(2));
             context.getSelf().tell(Timer.POLL);
             return new LeadershipHandover(context, timers, member, handover);
-        }));
+        });
     }
 
     @Override

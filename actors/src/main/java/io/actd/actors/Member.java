@@ -9,6 +9,7 @@ import io.actd.actors.bootstrap.StartMode;
 import io.actd.actors.bootstrap.StartProtocol;
 import io.actd.actors.bootstrap.StartProtocol.Stop.Cause;
 import io.actd.actors.bootstrap.StartRejectedException;
+import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.health.Measurement;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
@@ -302,7 +303,7 @@ public final class Member {
     private MemberFacade openFiles() {
         owner.accept(new Opening(config));
         var facade = new MemberFacade(config, dependencies, context, status);
-        var blocking = context.getSystem().dispatchers().lookup(StoreFlusher.dispatcher());
+        var blocking = context.getSystem().dispatchers().lookup(StoreFlusher.DISPATCHER);
         files = CompletableFuture.supplyAsync(
                 () -> MemberFiles.open(config, dependencies, blocking, facade::header), blocking);
         context.pipeToSelf(
@@ -324,7 +325,8 @@ public final class Member {
 
     /** Spec OP-101. */
     private Behavior<Command> checkStore(MemberActors actors) {
-        actors.checkStore(context.messageAdapter(Boolean.class, StoreChecked::new));
+        var replyTo = context.messageAdapter(Boolean.class, StoreChecked::new);
+        actors.corruptionChecker.tell(new CorruptionChecker.CheckBeforeServing(replyTo));
         return Behaviors.same();
     }
 
@@ -355,7 +357,7 @@ public final class Member {
     private Behavior<Command> onRemoved(MemberActors actors) {
         boolean replaced = !config.reconfiguration().autoJoin()
                 && actors.facade.state().members().all().stream()
-                        .anyMatch(other -> other.getPeerURLsList().equals(actors.ownPeerUrls()));
+                        .anyMatch(other -> other.getPeerURLsList().equals(actors.peerList.ownPeerUrls()));
         exitCause = replaced ? logFatal(new MemberReplacedException()) : removal();
         return stopping(
                 actors, MemberShutdown.delay(config.heartbeat().multipliedBy(REMOVAL_GRACE_TICKS)), new Leave());

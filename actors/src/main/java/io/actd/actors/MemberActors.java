@@ -129,8 +129,9 @@ final class MemberActors {
         this.peers = dependencies.network().open(context, identity, routes);
         this.peerList = new PeerListUpdater(
                 config, files.state(), peers, facade.connections(), () -> guardian.tell(new Member.Removed()));
-        this.watchHub = spawnRestarting(
-                WatchHub.create(facade, watchSettings(), metrics), "watch-hub", MemberApi.CLIENT_DISPATCHER);
+        var watches = WatchSettings.of(config.watchProgressInterval(), config.maxRequestBytes(), environment.memory());
+        this.watchHub =
+                spawnRestarting(WatchHub.create(facade, watches, metrics), "watch-hub", MemberApi.CLIENT_DISPATCHER);
         var lessorSettings =
                 LessorSettings.of(config.electionTimeout(), config.leaseCheckpointInterval(), config.requestTimeout());
         this.lessor =
@@ -139,7 +140,7 @@ final class MemberActors {
                 LeaderForwarder.create(facade, facade::promote, lessor, peers, config, environment.clock()),
                 "forwarder");
         spawnRestarting(AutoCompactor.create(facade, config, environment), "auto-compactor");
-        this.flusher = spawnCritical(storeFlusher(), "store-flusher", StoreFlusher.dispatcher());
+        this.flusher = spawnCritical(storeFlusher(), "store-flusher", StoreFlusher.DISPATCHER);
         var snapshots = new SnapshotDependencies(
                 identity,
                 peers,
@@ -149,10 +150,9 @@ final class MemberActors {
                 environment,
                 SnapshotSettings.of(dependencies.storage().snapshotChunkBytes()),
                 metrics.snapshots());
-        this.receiver =
-                spawnCritical(SnapshotReceiver.create(snapshots), "snapshot-receiver", StoreFlusher.dispatcher());
+        this.receiver = spawnCritical(SnapshotReceiver.create(snapshots), "snapshot-receiver", StoreFlusher.DISPATCHER);
         files.wal().setSnapshotSize(() -> files.state().store().space().sizeInUseBytes());
-        var walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", StoreFlusher.dispatcher());
+        var walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", StoreFlusher.DISPATCHER);
         this.raftNode = spawnCritical(
                 RaftNode.create(raftNodeDependencies(snapshots, walReader)),
                 "raft-node",
@@ -164,12 +164,13 @@ final class MemberActors {
                 environment.clock().nanoTime());
         this.statuses = new StatusExchange(facade, config, queries);
         facade.attach(this); // it may use only the fields that are set by now
+        var checks = new CorruptionChecker.Dependencies(facade, peers, environment.clock(), config.corruptionChecks());
         this.corruptionChecker =
-                spawnRestarting(corruptionChecker(), "corruption-checker", CorruptionChecker.dispatcher());
+                spawnRestarting(CorruptionChecker.create(checks), "corruption-checker", CorruptionChecker.DISPATCHER);
         Runnable checkStore = () -> raftNode.tell(new RaftNode.ToApplier(new Applier.CheckStore()));
         var repairs = new StoreRepairer.Dependencies(
                 facade, peers, environment, config.electionTimeout(), checkStore, this::onMeasured);
-        this.repairer = spawnRestarting(StoreRepairer.create(repairs), "store-repairer", StoreRepairer.dispatcher());
+        this.repairer = spawnRestarting(StoreRepairer.create(repairs), "store-repairer", StoreRepairer.DISPATCHER);
         this.healthMonitor = spawnHealthMonitor();
         this.onReachability = startMembershipController();
         routes.attach(this);
@@ -178,7 +179,7 @@ final class MemberActors {
         context.spawn(
                 Supervision.restartSlowly(spaceMonitor, environment.failpoints()),
                 "space-monitor",
-                StoreFlusher.dispatcher());
+                StoreFlusher.DISPATCHER);
         this.publisher = spawnRestarting(AttributePublisher.create(facade, config, this::onPublished), "publisher");
         for (var child : context.getChildren()) context.watch(child); // the network's actors, too
     }
@@ -224,10 +225,6 @@ final class MemberActors {
         if (repairer != null) repairer.tell(StoreRepairer.Check.INSTANCE);
     }
 
-    private WatchSettings watchSettings() {
-        return WatchSettings.of(config.watchProgressInterval(), config.maxRequestBytes(), environment.memory());
-    }
-
     private <T> ActorRef<T> spawnRestarting(Behavior<T> behavior, String name) {
         return spawnRestarting(behavior, name, Props.empty());
     }
@@ -244,11 +241,6 @@ final class MemberActors {
         var pacing = new StoreFlusher.CompactionPacing(config.compactionBatchLimit(), config.compactionPause());
         var stores = new StoreFlusher.Storage(files.state(), files.stores(), files.storeName());
         return StoreFlusher.create(stores, pacing, environment.clock(), dependencies.metrics());
-    }
-
-    private Behavior<CorruptionChecker.Command> corruptionChecker() {
-        return CorruptionChecker.create(
-                new CorruptionChecker.Dependencies(facade, peers, environment.clock(), config.corruptionChecks()));
     }
 
     private RaftNodeDependencies raftNodeDependencies(
@@ -327,16 +319,6 @@ final class MemberActors {
                 peers.send(new PeerMessage.Leaving(identity.memberId(), other.getID(), body.build()));
             }
         }
-    }
-
-    /** Returns this member's peer URLs from the last membership that contained it. */
-    List<String> ownPeerUrls() {
-        return peerList.ownPeerUrls();
-    }
-
-    /** Compares the store with those of the other members; see {@link CorruptionChecker.CheckBeforeServing}. */
-    void checkStore(ActorRef<Boolean> replyTo) {
-        corruptionChecker.tell(new CorruptionChecker.CheckBeforeServing(replyTo));
     }
 
     /** Notifies the actors that need a leader that it has changed, or that there is none. */

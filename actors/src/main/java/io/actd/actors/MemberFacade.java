@@ -35,10 +35,7 @@ import io.actd.persistence.identity.DiskIdentity;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
-import io.actd.protocol.api.LeaseKeepAliveRequest;
-import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
-import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.statemachine.CommandPayload;
@@ -82,7 +79,6 @@ final class MemberFacade implements MemberApi {
     private static final Duration ASK_TIMEOUT = Duration.ofDays(1);
 
     private final long memberId;
-    private final long clusterId;
     private final Clock clock;
     private final MemoryBudgets memory;
     private final RequestIdGenerator requestIds;
@@ -119,7 +115,6 @@ final class MemberFacade implements MemberApi {
         this.serviceStatus = serviceStatus;
         var environment = dependencies.environment();
         this.memberId = config.self().getID();
-        this.clusterId = config.clusterId();
         this.clock = environment.clock();
         this.memory = environment.memory();
         this.connections =
@@ -268,21 +263,12 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public void keepAlive(long leaseId, ResponseCallback callback) {
-        forward(LeaseKeepAliveRequest.newBuilder().setID(leaseId), callback);
-    }
-
-    @Override
-    public void timeToLive(long leaseId, ResponseCallback callback) {
-        forward(LeaseTimeToLiveRequest.newBuilder().setID(leaseId), callback);
-    }
-
-    @Override
     public void leases(ResponseCallback callback) {
         actors().lessor.tell(new Lessor.ListLeases(callback));
     }
 
-    private void forward(Message.Builder request, ResponseCallback callback) {
+    @Override
+    public void forward(Message.Builder request, ResponseCallback callback) {
         actors().forwarder.tell(new LeaderForwarder.Forward(request.build(), callback));
     }
 
@@ -291,11 +277,6 @@ final class MemberFacade implements MemberApi {
                 checks == null ? null : checks.check(change, state().members().all());
         if (error != null) callback.complete(Outcome.failure(error));
         else submitControlRequest(callback, requestId -> new RaftNode.ChangeMembers(change, requestId));
-    }
-
-    @Override
-    public void forwardLeadershipTransfer(long to, ResponseCallback callback) {
-        forward(MoveLeaderRequest.newBuilder().setTargetID(to), callback);
     }
 
     @Override
@@ -409,7 +390,7 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public long clusterId() {
-        return clusterId;
+        return config.clusterId();
     }
 
     @Override
@@ -420,7 +401,7 @@ final class MemberFacade implements MemberApi {
     @Override
     public ResponseHeader header(long revision) {
         return ResponseHeader.newBuilder()
-                .setClusterId(clusterId)
+                .setClusterId(clusterId())
                 .setMemberId(memberId)
                 .setRevision(revision)
                 .setRaftTerm(status.term())

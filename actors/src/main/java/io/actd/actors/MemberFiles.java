@@ -4,6 +4,7 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.UncheckedIo;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.wal.Wal;
@@ -18,8 +19,6 @@ import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.statemachine.range.ResponseHeaders;
 import io.actd.statemachine.snapshot.StoreDirectories;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.concurrent.Executor;
@@ -48,11 +47,7 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
                 .forVolume(environment.disk().totalBytes(config.walDir()));
         var disk = environment.disk();
         var snapDir = config.dataDir().resolve("member").resolve("snap");
-        try {
-            disk.createDirectories(snapDir);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot create " + snapDir, e);
-        }
+        UncheckedIo.run("cannot create " + snapDir, () -> disk.createDirectories(snapDir));
         boolean restart = Wal.exists(disk, config.walDir());
         if (restart && config.start() != MemberConfig.Start.FORCE_NEW_CLUSTER) requireIdentity(disk, config.walDir());
         var identity = DiskIdentity.of(environment, config.walDir());

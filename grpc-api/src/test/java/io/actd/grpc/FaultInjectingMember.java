@@ -1,5 +1,6 @@
 package io.actd.grpc;
 
+import com.google.protobuf.Message;
 import io.actd.actors.api.Fitness;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.MemberListener;
@@ -17,6 +18,7 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.statemachine.CommandPayload;
@@ -122,11 +124,6 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public void forwardLeadershipTransfer(long to, ResponseCallback callback) {
-        member.forwardLeadershipTransfer(to, callback);
-    }
-
-    @Override
     public void transferLeadership(long to, TransferReason reason, ResponseCallback callback) {
         member.transferLeadership(to, reason, callback);
     }
@@ -182,15 +179,10 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public void keepAlive(long leaseId, ResponseCallback callback) {
-        var held = heldKeepAlives;
-        if (held == null) member.keepAlive(leaseId, callback);
-        else member.keepAlive(leaseId, outcome -> held.add(() -> callback.complete(outcome)));
-    }
-
-    @Override
-    public void timeToLive(long leaseId, ResponseCallback callback) {
-        member.timeToLive(leaseId, callback);
+    public void forward(Message.Builder request, ResponseCallback callback) {
+        var held = request instanceof LeaseKeepAliveRequest.Builder ? heldKeepAlives : null;
+        if (held == null) member.forward(request, callback);
+        else member.forward(request, outcome -> held.add(() -> callback.complete(outcome)));
     }
 
     @Override

@@ -67,7 +67,7 @@ class PutMetadataTest {
                     "etcdserverpb.Lease/LeaseTimeToLive",
                     request.build(),
                     LeaseTimeToLiveResponse.getDefaultInstance());
-            assertEquals(server.member().state().minLeaseTtlSeconds(), lease.getGrantedTTL());
+            assertEquals(server.member().state().options().minLeaseTtlSeconds(), lease.getGrantedTTL());
         } finally {
             CLOCK.setPaused(false);
         }

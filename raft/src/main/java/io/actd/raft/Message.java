@@ -69,12 +69,7 @@ public sealed interface Message {
      * @param neededSnapshotIndex the lowest index of a snapshot that can replace the sender's lost store; 0 if it needs none
      */
     record HeartbeatResponse(long from, long to, long term, long readRound, long neededSnapshotIndex)
-            implements Message {
-        /** Creates the response of a member that has its store. */
-        public HeartbeatResponse(long from, long to, long term, long readRound) {
-            this(from, to, term, readRound, 0);
-        }
-    }
+            implements Message {}
 
     /** InstallSnapshot RPC (§7). Carries only the metadata; the data is sent beforehand on a separate channel. */
     record InstallSnapshot(long from, long to, long term, SnapshotMetadata snapshot) implements Message {}

@@ -238,7 +238,7 @@ final class RaftState {
     /** Appends entries and schedules their write. */
     void append(List<Entry> entries) {
         log.append(entries);
-        step.entries(entries);
+        step.entries.addAll(entries);
         Invariant.check(
                 log.last().term() <= currentTerm, "log-within-term", log.last().term(), currentTerm);
     }
@@ -326,7 +326,7 @@ final class RaftState {
             return false;
         }
         installing = snapshot;
-        step.addIoRequest(new Effect.InstallSnapshot(snapshot, leader));
+        step.sends.add(new Effect.InstallSnapshot(snapshot, leader));
         return true;
     }
 
@@ -376,17 +376,17 @@ final class RaftState {
 
     /** Adds an effect that only informs the caller. */
     void report(Effect notification) {
-        step.addNotification(notification);
+        step.notifications.add(notification);
     }
 
     /** Adds a read that may run; it is ordered after the commit. */
     void releaseRead(Effect.ReadReady read) {
-        step.addRead(read);
+        step.reads.add(read);
     }
 
     /** Requests long-running I/O from the caller: a WAL read or a snapshot transfer. */
     void requestIo(Effect request) {
-        step.addIoRequest(request);
+        step.sends.add(request);
     }
 
     /**

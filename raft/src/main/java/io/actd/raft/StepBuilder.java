@@ -8,16 +8,14 @@ import org.jspecify.annotations.Nullable;
 /** Collects the effects of one event by kind and puts them in the order that {@link Raft#on} specifies. */
 final class StepBuilder {
     /** Effects that the caller must see before anything is written or sent. */
-    private final List<Effect> notifications = new ArrayList<>();
+    final List<Effect> notifications = new ArrayList<>();
 
-    private final List<Entry> entries = new ArrayList<>();
+    final List<Entry> entries = new ArrayList<>();
     private final List<Message> sendAfterPersist = new ArrayList<>();
-    private final List<Effect> sends = new ArrayList<>();
-    private final List<Effect> reads = new ArrayList<>();
+    /** Messages, and requests for snapshot transfers and WAL reads, in order. */
+    final List<Effect> sends = new ArrayList<>();
 
-    void addNotification(Effect effect) {
-        notifications.add(effect);
-    }
+    final List<Effect> reads = new ArrayList<>();
 
     void send(Message message) {
         sends.add(new Effect.Send(message));
@@ -26,19 +24,6 @@ final class StepBuilder {
     /** Adds a message that may be sent only after all writes so far are durable. */
     void sendAfterPersist(Message message) {
         sendAfterPersist.add(message);
-    }
-
-    /** Adds a request for a snapshot transfer or a WAL read, ordered after the messages added so far. */
-    void addIoRequest(Effect effect) {
-        sends.add(effect);
-    }
-
-    void entries(List<Entry> appended) {
-        entries.addAll(appended);
-    }
-
-    void addRead(Effect effect) {
-        reads.add(effect);
     }
 
     boolean mustPersist() {

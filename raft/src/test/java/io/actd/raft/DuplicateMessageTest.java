@@ -36,11 +36,11 @@ class DuplicateMessageTest {
         assertEquals(List.of(2L), node.committed());
         for (int round = 0; round < 200; round++) {
             node.clearRecorded();
-            node.tick(1).receive(new HeartbeatResponse(2, 1, 1, 0)).receive(new HeartbeatResponse(3, 1, 1, 0));
+            node.tick(1).receive(new HeartbeatResponse(2, 1, 1, 0, 0)).receive(new HeartbeatResponse(3, 1, 1, 0, 0));
             assertEquals(1, appendsToThree(node), "round " + round);
         }
         node.receive(node.ack(3, 2)).clearRecorded();
-        node.tick(1).receive(new HeartbeatResponse(3, 1, 1, 0));
+        node.tick(1).receive(new HeartbeatResponse(3, 1, 1, 0, 0));
         assertEquals(0, appendsToThree(node));
     }
 

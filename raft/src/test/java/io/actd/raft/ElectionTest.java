@@ -345,7 +345,7 @@ class ElectionTest {
     // Thesis §6.2: a leader steps down if an election timeout elapses without a successful round of heartbeats.
     @Test
     void leaderHearsNoMajority_stepsDown() {
-        var node = SingleNodeFixture.leader().tick(3).receive(new Message.HeartbeatResponse(3, 1, 1, 0));
+        var node = SingleNodeFixture.leader().tick(3).receive(new Message.HeartbeatResponse(3, 1, 1, 0, 0));
         assertEquals(RoleName.LEADER, node.tick(9).raft.role());
         assertEquals(RoleName.FOLLOWER, node.tick(1).raft.role());
         assertEquals(1, node.raft.currentTerm());
@@ -379,7 +379,7 @@ class ElectionTest {
     void leaderHearsMajority_staysLeader() {
         var node = SingleNodeFixture.leader();
         for (int i = 0; i < 50; i++) {
-            node.tick(1).receive(new Message.HeartbeatResponse(3, 1, 1, 0));
+            node.tick(1).receive(new Message.HeartbeatResponse(3, 1, 1, 0, 0));
         }
         assertEquals(RoleName.LEADER, node.raft.role());
     }

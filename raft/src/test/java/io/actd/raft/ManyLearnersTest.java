@@ -53,6 +53,6 @@ class ManyLearnersTest {
     }
 
     private void respond(long peer) {
-        node.receive(new Message.HeartbeatResponse(peer, 1, 1, 0));
+        node.receive(new Message.HeartbeatResponse(peer, 1, 1, 0, 0));
     }
 }

@@ -314,7 +314,7 @@ class MembershipTest {
     void transferTimesOut_leaderResumes() {
         var node =
                 SingleNodeFixture.leader().on(new Event.TransferLeadership(3)).tick(5);
-        node.receive(new Message.HeartbeatResponse(2, 1, 1, 0)).tick(5);
+        node.receive(new Message.HeartbeatResponse(2, 1, 1, 0, 0)).tick(5);
         assertEquals(List.of(new Effect.TransferEnded(3, false)), node.seen(Effect.TransferEnded.class));
         assertEquals(1, node.propose("a").appended().size());
     }

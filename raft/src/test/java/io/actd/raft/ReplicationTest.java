@@ -364,7 +364,7 @@ class ReplicationTest {
     @Test
     void peerRespondsOnlyToHeartbeats_getsEntriesUpToTheByteLimit() {
         var node = SingleNodeFixture.leader(window(1, 90, 1 << 20)); // an entry counts 33 bytes
-        for (int i = 0; i < 5; i++) node.propose("a").receive(new Message.HeartbeatResponse(2, 1, 1, 0));
+        for (int i = 0; i < 5; i++) node.propose("a").receive(new Message.HeartbeatResponse(2, 1, 1, 0, 0));
         assertEquals(List.of(2L, 3L, 4L), indices(node, 2));
     }
 
@@ -382,7 +382,7 @@ class ReplicationTest {
     void fullWindowLost_heartbeatResponseTriggersResend() {
         var node = SingleNodeFixture.leader(window(1, 1, 1 << 20)).propose("a");
         node.clearRecorded();
-        node.receive(new Message.HeartbeatResponse(2, 1, 1, 0));
+        node.receive(new Message.HeartbeatResponse(2, 1, 1, 0, 0));
         assertEquals(List.of(), node.lastSent(AppendEntries.class).entries());
         node.receive(node.rejects(2, 2, id(1, 1)));
         assertEquals(List.of(2L), indices(node, 2));
@@ -446,7 +446,7 @@ class ReplicationTest {
     @Test
     void probeIsSlow_itsEntriesAreSentOnce() {
         var node = SingleNodeFixture.leader().on(new Event.PeerUnreachable(2)).propose("large");
-        for (int i = 0; i < 3; i++) node.receive(new Message.HeartbeatResponse(2, 1, 1, 0));
+        for (int i = 0; i < 3; i++) node.receive(new Message.HeartbeatResponse(2, 1, 1, 0, 0));
         node.receive(node.ack(2, 1)); // the follower has the entry, but has not synced it
         assertEquals(
                 1,

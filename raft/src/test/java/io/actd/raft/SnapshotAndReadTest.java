@@ -42,7 +42,7 @@ class SnapshotAndReadTest {
         var node = leaderWithCompactedLog();
         node.receive(node.rejects(3, 0, EntryId.ZERO)); // rejects the first probe
         assertEquals(List.of(new Effect.SendSnapshot(3)), node.seen(Effect.SendSnapshot.class));
-        node.receive(new HeartbeatResponse(3, 1, 1, 0)).propose("c").tick(1);
+        node.receive(new HeartbeatResponse(3, 1, 1, 0, 0)).propose("c").tick(1);
         assertEquals(1, node.seen(Effect.SendSnapshot.class).size());
         assertTrue(node.sent(AppendEntries.class).stream().noneMatch(m -> m.to() == 3));
     }
@@ -53,7 +53,7 @@ class SnapshotAndReadTest {
         var node = leaderWithCompactedLog();
         node.receive(node.rejects(3, 0, EntryId.ZERO)).propose("c");
         var snapshot = new SnapshotMetadata(3, 1, SingleNodeFixture.THREE);
-        node.on(new Event.SnapshotSent(3, snapshot, true)).receive(new HeartbeatResponse(3, 1, 1, 0));
+        node.on(new Event.SnapshotSent(3, snapshot, true)).receive(new HeartbeatResponse(3, 1, 1, 0, 0));
         assertEquals(2, node.sent(Message.InstallSnapshot.class).size());
         node.receive(node.ack(3, 3));
         assertEquals(id(1, 3), node.lastSent(AppendEntries.class).previous());
@@ -77,7 +77,7 @@ class SnapshotAndReadTest {
         node.receive(node.rejects(3, 0, EntryId.ZERO));
         node.on(new Event.SnapshotSent(3, new SnapshotMetadata(3, 1, SingleNodeFixture.THREE), false));
         assertEquals(1, node.seen(Effect.SendSnapshot.class).size());
-        node.receive(new HeartbeatResponse(3, 1, 1, 0));
+        node.receive(new HeartbeatResponse(3, 1, 1, 0, 0));
         assertEquals(2, node.seen(Effect.SendSnapshot.class).size());
     }
 
@@ -121,12 +121,12 @@ class SnapshotAndReadTest {
         node.receive(node.ack(2, 4));
         node.on(new Event.Compact(new SnapshotMetadata(4, 1, SingleNodeFixture.THREE), 0, 1000))
                 .clearRecorded();
-        node.on(new Event.PeerUnreachable(3)).receive(new HeartbeatResponse(3, 1, 1, 0));
+        node.on(new Event.PeerUnreachable(3)).receive(new HeartbeatResponse(3, 1, 1, 0, 0));
         assertEquals(List.of(), node.seen(Effect.SendSnapshot.class));
         assertEquals(3, node.lastSent(AppendEntries.class).entries().size());
         node.on(new Event.Compact(new SnapshotMetadata(4, 1, SingleNodeFixture.THREE), 0, 2))
                 .clearRecorded(); // over the limit
-        node.on(new Event.PeerUnreachable(3)).receive(new HeartbeatResponse(3, 1, 1, 0));
+        node.on(new Event.PeerUnreachable(3)).receive(new HeartbeatResponse(3, 1, 1, 0, 0));
         assertEquals(List.of(new Effect.SendSnapshot(3)), node.seen(Effect.SendSnapshot.class));
     }
 
@@ -134,12 +134,12 @@ class SnapshotAndReadTest {
     void compaction_doesNotWaitForASilentPeer() {
         var node = SingleNodeFixture.leader().purge().propose("a", "b", "c");
         for (int tick = 0; tick < 30; tick++) {
-            node.tick(1).receive(new HeartbeatResponse(2, 1, 1, 0));
+            node.tick(1).receive(new HeartbeatResponse(2, 1, 1, 0, 0));
         }
         node.receive(node.ack(2, 4));
         node.on(new Event.Compact(new SnapshotMetadata(4, 1, SingleNodeFixture.THREE), 0, 1000))
                 .clearRecorded();
-        node.receive(node.rejects(3, 0, EntryId.ZERO)).receive(new HeartbeatResponse(3, 1, 1, 0));
+        node.receive(node.rejects(3, 0, EntryId.ZERO)).receive(new HeartbeatResponse(3, 1, 1, 0, 0));
         assertEquals(List.of(new Effect.SendSnapshot(3)), node.seen(Effect.SendSnapshot.class));
     }
 
@@ -163,7 +163,7 @@ class SnapshotAndReadTest {
         node.receive(node.rejects(3, 0, EntryId.ZERO));
         node.on(new Event.SnapshotSent(3, new SnapshotMetadata(3, 1, SingleNodeFixture.THREE), true));
         for (int tick = 0; tick < 150; tick++) {
-            node.tick(1).receive(new HeartbeatResponse(2, 1, 1, 0)).receive(new HeartbeatResponse(3, 1, 1, 0));
+            node.tick(1).receive(new HeartbeatResponse(2, 1, 1, 0, 0)).receive(new HeartbeatResponse(3, 1, 1, 0, 0));
             if (installing) node.receive(node.ack(3, 0));
         }
         assertEquals(installing ? 1 : 2, node.seen(Effect.SendSnapshot.class).size());
@@ -236,7 +236,7 @@ class SnapshotAndReadTest {
         var node = SingleNodeFixture.leader().on(new Event.ReadIndex(7));
         assertTrue(node.seen(Effect.ReadReady.class).isEmpty());
         node.receive(
-                new HeartbeatResponse(3, 1, 1, node.lastSent(Heartbeat.class).readRound()));
+                new HeartbeatResponse(3, 1, 1, node.lastSent(Heartbeat.class).readRound(), 0));
         assertEquals(List.of(new Effect.ReadReady(7, 1)), node.seen(Effect.ReadReady.class));
     }
 
@@ -246,7 +246,7 @@ class SnapshotAndReadTest {
         var node = SingleNodeFixture.leader()
                 .tick(1)
                 .on(new Event.ReadIndex(7))
-                .receive(new HeartbeatResponse(3, 1, 1, 0));
+                .receive(new HeartbeatResponse(3, 1, 1, 0, 0));
         assertTrue(node.seen(Effect.ReadReady.class).isEmpty());
     }
 
@@ -256,10 +256,10 @@ class SnapshotAndReadTest {
         var node = SingleNodeFixture.leader().on(new Event.ReadIndex(1));
         node.on(new Event.ReadIndex(2)).on(new Event.ReadIndex(3)).propose("a");
         node.receive(node.ack(2, 2)); // committed after round one began
-        node.receive(new HeartbeatResponse(2, 1, 1, 1));
+        node.receive(new HeartbeatResponse(2, 1, 1, 1, 0));
         assertEquals(List.of(new Effect.ReadReady(1, 1)), node.seen(Effect.ReadReady.class));
         assertEquals(2, node.lastSent(Heartbeat.class).readRound());
-        node.receive(new HeartbeatResponse(2, 1, 1, 2));
+        node.receive(new HeartbeatResponse(2, 1, 1, 2, 0));
         assertEquals(
                 List.of(new Effect.ReadReady(1, 1), new Effect.ReadReady(2, 2), new Effect.ReadReady(3, 2)),
                 node.seen(Effect.ReadReady.class));
@@ -276,7 +276,7 @@ class SnapshotAndReadTest {
     void readBeforeFirstCommitInTerm_waits() {
         var node = SingleNodeFixture.inTerm(0).elect().on(new Event.ReadIndex(7));
         assertTrue(node.sent(Heartbeat.class).isEmpty());
-        node.receive(node.ack(2, 1)).receive(new HeartbeatResponse(2, 1, 1, 1));
+        node.receive(node.ack(2, 1)).receive(new HeartbeatResponse(2, 1, 1, 1, 0));
         assertEquals(List.of(new Effect.ReadReady(7, 1)), node.seen(Effect.ReadReady.class));
     }
 
@@ -303,7 +303,7 @@ class SnapshotAndReadTest {
     void followerReadBeforeFirstCommitInTerm_waits() {
         var node = SingleNodeFixture.inTerm(0).elect().receive(new Message.ReadIndexRequest(3, 1, 1, 99));
         assertTrue(node.sent(Message.ReadIndexResponse.class).isEmpty());
-        node.receive(node.ack(2, 1)).receive(new HeartbeatResponse(2, 1, 1, 1));
+        node.receive(node.ack(2, 1)).receive(new HeartbeatResponse(2, 1, 1, 1, 0));
         assertEquals(
                 List.of(new Message.ReadIndexResponse(1, 3, 1, 99, 1)), node.sent(Message.ReadIndexResponse.class));
     }
@@ -315,7 +315,7 @@ class SnapshotAndReadTest {
                 .on(new Event.MembershipApplied(2, Memberships.withLearner(SingleNodeFixture.THREE, 4)));
         node.receive(new Message.ReadIndexRequest(4, 1, 1, 99));
         assertTrue(node.sent(Message.ReadIndexResponse.class).isEmpty());
-        node.receive(new HeartbeatResponse(2, 1, 1, 1));
+        node.receive(new HeartbeatResponse(2, 1, 1, 1, 0));
         assertEquals(
                 List.of(new Message.ReadIndexResponse(1, 4, 1, 99, 2)), node.sent(Message.ReadIndexResponse.class));
     }
@@ -325,9 +325,9 @@ class SnapshotAndReadTest {
         var node = SingleNodeFixture.leader().change("voter 4");
         node.receive(node.ack(2, 2))
                 .on(new Event.MembershipApplied(2, Memberships.withVoter(SingleNodeFixture.THREE, 4)));
-        node.receive(new Message.ReadIndexRequest(4, 1, 1, 99)).receive(new HeartbeatResponse(2, 1, 1, 1));
+        node.receive(new Message.ReadIndexRequest(4, 1, 1, 99)).receive(new HeartbeatResponse(2, 1, 1, 1, 0));
         assertTrue(node.sent(Message.ReadIndexResponse.class).isEmpty());
-        node.receive(new HeartbeatResponse(3, 1, 1, 1));
+        node.receive(new HeartbeatResponse(3, 1, 1, 1, 0));
         assertEquals(
                 List.of(new Message.ReadIndexResponse(1, 4, 1, 99, 2)), node.sent(Message.ReadIndexResponse.class));
     }
@@ -347,7 +347,7 @@ class SnapshotAndReadTest {
         var node = SingleNodeFixture.leader().change("learner 4");
         node.receive(node.ack(2, 2))
                 .on(new Event.MembershipApplied(2, Memberships.withLearner(SingleNodeFixture.THREE, 4)));
-        node.on(new Event.ReadIndex(7)).receive(new HeartbeatResponse(4, 1, 1, 1));
+        node.on(new Event.ReadIndex(7)).receive(new HeartbeatResponse(4, 1, 1, 1, 0));
         assertTrue(node.seen(Effect.ReadReady.class).isEmpty());
     }
 

@@ -58,7 +58,7 @@ class TermTest {
                 new RequestVoteResponse(2, 1, term, false, false, EntryId.ZERO),
                 new RequestVoteResponse(2, 1, term, true, false, EntryId.ZERO),
                 new AppendEntriesResponse(2, 1, term, 0, true, EntryId.ZERO),
-                new HeartbeatResponse(2, 1, term, 0),
+                new HeartbeatResponse(2, 1, term, 0, 0),
                 new Message.ForwardedProposal(2, 1, term, Entry.Type.NORMAL, List.of(TestStateMachine.payload("a"))),
                 new ReadIndexRequest(2, 1, term, 7),
                 new ReadIndexResponse(2, 1, term, 7, 1));
@@ -151,7 +151,7 @@ class TermTest {
     void follower_sendsOnlyResponses() {
         var node = SingleNodeFixture.inTerm(1).tick(9);
         node.receive(node.heartbeat(0)).tick(9);
-        assertEquals(List.of(new HeartbeatResponse(1, 2, 1, 0)), node.sent(Message.class));
+        assertEquals(List.of(new HeartbeatResponse(1, 2, 1, 0, 0)), node.sent(Message.class));
     }
 
     // Thesis §6.2: a member forgets the leader when an election begins or the term changes.

@@ -105,7 +105,7 @@ class WalCatchUpTest {
     @Test
     void peerNeedsOldEntries_areReadOnceAndSent() {
         var node = leader(2 * ENTRY_BYTES);
-        node.receive(node.ack(3, 1)).receive(new HeartbeatResponse(3, 1, 1, 0));
+        node.receive(node.ack(3, 1)).receive(new HeartbeatResponse(3, 1, 1, 0, 0));
         assertEquals(List.of(new ReadLog(3, 2, 4, 1 << 20)), node.seen(ReadLog.class));
         node.on(read(2, 2));
         assertEquals(id(1, 1), node.lastSent(AppendEntries.class).previous());
@@ -153,7 +153,7 @@ class WalCatchUpTest {
         node.receive(node.ack(3, 1)).on(read(2, 2)).receive(node.ack(3, 2));
         node.on(read(3, 3)); // lost
         assertEquals(List.of(2L, 3L), fromIndices(node));
-        node.receive(new HeartbeatResponse(3, 1, 1, 0));
+        node.receive(new HeartbeatResponse(3, 1, 1, 0, 0));
         assertEquals(id(1, 3), node.lastSent(AppendEntries.class).previous());
         assertEquals(List.of(), node.lastSent(AppendEntries.class).entries());
         node.receive(node.rejects(3, 3, id(1, 2)));
@@ -191,7 +191,7 @@ class WalCatchUpTest {
         node.on(new Event.SnapshotSent(3, new SnapshotMetadata(4, 1, SingleNodeFixture.THREE), true));
         for (long match : new long[] {4, 6}) {
             node.receive(node.ack(3, match)).propose("a").receive(node.ack(2, 7));
-            for (int tick = 0; tick < 30; tick++) node.tick(1).receive(new HeartbeatResponse(2, 1, 1, 0));
+            for (int tick = 0; tick < 30; tick++) node.tick(1).receive(new HeartbeatResponse(2, 1, 1, 0, 0));
             assertEquals(match == 4 ? 4 : 7, node.raft.retainAfterIndex());
         }
     }

@@ -410,7 +410,7 @@ public final class Call implements Requester {
     }
 
     public MemberApi member() {
-        return processor.member();
+        return processor.member;
     }
 
     /** Returns the applied state. Do not keep it, because a snapshot replaces it. */

@@ -125,8 +125,8 @@ final class Proposer {
         Proposal(Command asSent, Call call, CallSteps steps, LogAdmission.Permit permit, int attempt) {
             this.permit = permit;
             this.asSent = asSent;
-            this.command =
-                    asSent.withLease(Proposer.this::newLeaseId, member.state().minLeaseTtlSeconds());
+            this.command = asSent.withLease(
+                    Proposer.this::newLeaseId, member.state().options().minLeaseTtlSeconds());
             this.call = call;
             this.steps = steps;
             this.attempt = attempt;

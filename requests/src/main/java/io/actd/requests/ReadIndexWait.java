@@ -7,24 +7,13 @@ import io.actd.statemachine.operation.Operation.Consistency;
 import java.util.function.Consumer;
 
 /** Waits until this member has applied everything that was committed before (spec RG-1). */
-final class ReadIndexWait implements ReadTask {
-    private final Call call;
-    private final Consistency consistency;
-    private final Runnable onReady;
-    private final Consumer<Throwable> onFailure;
-    private final long startNanos;
-
-    private ReadIndexWait(Call call, Consistency consistency, Runnable onReady, Consumer<Throwable> onFailure) {
-        this.call = call;
-        this.consistency = consistency;
-        this.onReady = onReady;
-        this.onFailure = onFailure;
-        this.startNanos = call.nanoTime();
-    }
+record ReadIndexWait(
+        Call call, Consistency consistency, Runnable onReady, Consumer<Throwable> onFailure, long startNanos)
+        implements ReadTask {
 
     /** Calls one of the two actions, usually on an actor's thread. They must neither block nor throw. */
     static void start(Call call, Consistency consistency, Runnable onReady, Consumer<Throwable> onFailure) {
-        call.member().linearizableRead(new ReadIndexWait(call, consistency, onReady, onFailure));
+        call.member().linearizableRead(new ReadIndexWait(call, consistency, onReady, onFailure, call.nanoTime()));
     }
 
     @Override

@@ -30,7 +30,7 @@ import org.apache.pekko.stream.javadsl.Source;
 public final class RequestProcessor {
 
     private final ActorSystem<?> system;
-    private final MemberApi member;
+    final MemberApi member;
     private final Authenticator authenticator;
     private final Map<Shared<?>, Object> shared = new ConcurrentHashMap<>();
     private final RequestSettings settings;
@@ -242,10 +242,6 @@ public final class RequestProcessor {
     /** Returns what a transport may report about the member without a permission. */
     public MemberInfo info() {
         return MemberInfo.of(member);
-    }
-
-    MemberApi member() {
-        return member;
     }
 
     Authenticator authenticator() {

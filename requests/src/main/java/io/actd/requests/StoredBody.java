@@ -1,10 +1,9 @@
 package io.actd.requests;
 
 import com.google.protobuf.Message;
+import io.actd.persistence.environment.UncheckedIo;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.range.ResponseReader;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -71,10 +70,6 @@ record StoredBody(
     public Message readAll() {
         var bytes = ByteBuffer.allocate(sizeBytes);
         for (var chunk = reader.next(); chunk != null; chunk = reader.next()) chunk.writeTo(bytes);
-        try {
-            return message().getParserForType().parseFrom(bytes.array());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return UncheckedIo.get(() -> message().getParserForType().parseFrom(bytes.array()));
     }
 }

@@ -11,6 +11,7 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.OperationCounters.Count;
 import io.actd.persistence.mvcc.revision.WriteListener;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
@@ -189,10 +190,10 @@ final class AppliedState implements State {
     Result apply(Command.Effect effect) {
         try {
             if (!Writes.NONE.equals(effect.writes())) return effect.apply();
-            long puts = store.operations().puts();
+            long puts = store.operations().get(Count.PUTS);
             int leaseCount = leases.count();
             var result = effect.apply();
-            long newPuts = store.operations().puts() - puts;
+            long newPuts = store.operations().get(Count.PUTS) - puts;
             int newLeases = leases.count() - leaseCount;
             Invariant.check(newPuts == 0 && newLeases <= 0, "effect-declares-its-writes", newPuts, newLeases);
             return result;

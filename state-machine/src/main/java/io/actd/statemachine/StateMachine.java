@@ -466,19 +466,14 @@ public final class StateMachine implements AutoCloseable {
                 && current.backend.sizeBytes() + costBytes >= options.quotaBytes();
     }
 
-    /** Returns the buckets that a snapshot file of this state has. */
-    public List<NamedBucket> buckets() {
-        return NamedBucket.all(options.extensions());
-    }
-
     /** Returns the version of this member. */
     public ServerVersion serverVersion() {
         return options.version();
     }
 
-    /** Returns the minimum TTL of leases granted through this member (spec L-2). */
-    public long minLeaseTtlSeconds() {
-        return options.minLeaseTtlSeconds();
+    /** Returns the options with which this state machine was opened. */
+    public Options options() {
+        return options;
     }
 
     /**

@@ -14,6 +14,7 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.mvcc.HistoryResult;
+import io.actd.persistence.mvcc.OperationCounters.Count;
 import io.actd.persistence.mvcc.RangeResult;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.testkit.MemoryBackend;
@@ -144,9 +145,9 @@ class InstalledStoreTest {
                 var loaded = received(behind, snapshot);
                 assertEquals(snapshotIndex, loaded.snapshotMetadata().index());
                 assertEquals(snapshot.metadata(), loaded.snapshotMetadata());
-                long puts = behind.store().operations().puts();
+                long puts = behind.store().operations().get(Count.PUTS);
                 behind.install(loaded).close();
-                assertEquals(puts, behind.store().operations().puts());
+                assertEquals(puts, behind.store().operations().get(Count.PUTS));
             }
             assertEquals(snapshotIndex, behind.appliedIndex());
             leader.log.subList(snapshotIndex, leader.log.size()).forEach(behind::apply);

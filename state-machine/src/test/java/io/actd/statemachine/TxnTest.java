@@ -18,6 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.persistence.mvcc.OperationCounters.Count;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.Compare.CompareResult;
@@ -79,11 +80,11 @@ class TxnTest {
         assertRejectedWithoutChange(
                 EtcdError.LEASE_NOT_FOUND, txn(op(put("c", "1").setLease(77))));
         var counted = machine.state().store().operations();
-        assertEquals(2, counted.puts());
-        assertEquals(5, counted.putBytes());
-        assertEquals(2, counted.deletes());
-        assertEquals(2, counted.txns());
-        assertEquals(5, counted.ranges(), "compare, get, and three ranges of everything");
+        assertEquals(2, counted.get(Count.PUTS));
+        assertEquals(5, counted.get(Count.PUT_BYTES));
+        assertEquals(2, counted.get(Count.DELETES));
+        assertEquals(2, counted.get(Count.TXNS));
+        assertEquals(5, counted.get(Count.RANGES), "compare, get, and three ranges of everything");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.Problem;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.lease.Lessor;
+import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.environment.Clock;
@@ -25,7 +26,6 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -42,7 +42,10 @@ import org.slf4j.LoggerFactory;
  * Entries may arrive before they are in the local WAL. A flush then waits here until they are (ADR 24).
  * An entry that needs damaged data waits for a repair or a snapshot (ADR 25). Any other failure fails the {@code RaftNode}.
  */
-public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
+public final class Applier extends AbstractTimerBehavior<Applier.Command> {
+    /** The dispatcher for this actor, which blocks. */
+    public static final DispatcherSelector DISPATCHER = DispatcherSelector.fromConfig("actd.applier-dispatcher");
+
     private static final Logger log = LoggerFactory.getLogger(Applier.class);
 
     /**
@@ -139,7 +142,6 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
     private final ApplierDependencies dependencies;
     private final ActorRef<Report> owner;
-    private final TimerScheduler<Command> timers;
     private final StateMachine state;
     private final PendingResponses pending;
     private final Clock clock;
@@ -166,10 +168,9 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             TimerScheduler<Command> timers,
             ApplierDependencies dependencies,
             ActorRef<Report> owner) {
-        super(context);
+        super(context, timers);
         this.dependencies = dependencies;
         this.owner = owner;
-        this.timers = timers;
         this.state = dependencies.state();
         this.pending = dependencies.pending();
         this.clock = dependencies.environment().clock();
@@ -183,13 +184,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
     /** Creates the applier, which continues from the state machine's applied index and reports to {@code owner}. */
     public static Behavior<Command> create(ApplierDependencies dependencies, ActorRef<Report> owner) {
-        return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new Applier(context, timers, dependencies, owner)));
-    }
-
-    /** The dispatcher for this actor, which blocks when a command reads the store. */
-    public static DispatcherSelector dispatcher() {
-        return DispatcherSelector.fromConfig("actd.applier-dispatcher");
+        return setup((context, timers) -> new Applier(context, timers, dependencies, owner));
     }
 
     @Override

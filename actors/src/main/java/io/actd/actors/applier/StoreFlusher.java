@@ -1,6 +1,7 @@
 package io.actd.actors.applier;
 
 import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.CorruptStoreException;
@@ -21,9 +22,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +36,10 @@ import org.slf4j.LoggerFactory;
  * in between, so a flush waits for one step at most. A replaced store is closed after its last reader has finished,
  * and then deleted. Runs on the blocking dispatcher. A failure other than damage stops the member.
  */
-public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Command> {
+public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Command> {
+    /** The dispatcher for this actor, which blocks. */
+    public static final DispatcherSelector DISPATCHER = DispatcherSelector.fromConfig("actd.blocking-dispatcher");
+
     private static final Logger log = LoggerFactory.getLogger(StoreFlusher.class);
 
     /** The messages of the flusher. */
@@ -95,7 +97,6 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private final CompactionPacing pacing;
     private final Clock clock;
     private final MemberMetrics metrics;
-    private final TimerScheduler<Command> timers;
     private final List<ActorRef<Done>> waitingForCompaction = new ArrayList<>();
     private final List<AfterFlush> waitingForFlush = new ArrayList<>();
     private String currentName;
@@ -123,8 +124,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
             CompactionPacing pacing,
             Clock clock,
             MemberMetrics metrics) {
-        super(context);
-        this.timers = timers;
+        super(context, timers);
         this.state = storage.state();
         this.stores = storage.stores();
         this.currentName = storage.currentName();
@@ -143,16 +143,10 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         if (run == null) defragmentIfNeeded();
     }
 
-    /** Creates the flusher, which must be spawned on {@link #dispatcher()}. */
+    /** Creates the flusher, which must be spawned on {@link #DISPATCHER}. */
     public static Behavior<Command> create(
             Storage storage, CompactionPacing pacing, Clock clock, MemberMetrics metrics) {
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new StoreFlusher(context, timers, storage, pacing, clock, metrics)));
-    }
-
-    /** The dispatcher for this actor, which blocks. */
-    public static DispatcherSelector dispatcher() {
-        return DispatcherSelector.fromConfig("actd.blocking-dispatcher");
+        return setup((context, timers) -> new StoreFlusher(context, timers, storage, pacing, clock, metrics));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.actd.actors.cluster;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
+import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
@@ -12,9 +13,7 @@ import io.actd.protocol.membership.ClusterMemberAttrSetRequest;
 import io.actd.protocol.membership.ClusterVersionSetRequest;
 import java.util.ArrayList;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>On failure: restarted. It then publishes everything again.
  */
-public final class AttributePublisher extends AbstractMatchingBehavior<AttributePublisher.Command> {
+public final class AttributePublisher extends AbstractTimerBehavior<AttributePublisher.Command> {
     private static final Logger log = LoggerFactory.getLogger(AttributePublisher.class);
 
     /** Messages to this actor. */
@@ -60,7 +59,6 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
     /** A member that stays behind serves after this many attempts, because slow service is better than none. */
     private static final int MAX_LATE_ATTEMPTS = 10;
 
-    private final TimerScheduler<Command> timers;
     private final MemberApi member;
 
     private final MemberConfig config;
@@ -85,20 +83,18 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
             MemberApi member,
             MemberConfig config,
             Runnable onPublished) {
-        super(context);
+        super(context, timers);
         this.member = member;
 
         this.config = config;
         this.onPublished = onPublished;
-        this.timers = timers;
         scheduleTick();
         advance();
     }
 
     /** Creates the behavior. It runs {@code onPublished}, which must not block, once, and again after a restart. */
     public static Behavior<Command> create(MemberApi member, MemberConfig config, Runnable onPublished) {
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new AttributePublisher(context, timers, member, config, onPublished)));
+        return setup((context, timers) -> new AttributePublisher(context, timers, member, config, onPublished));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.actd.actors.peer.PeerMessage.HashMismatch;
 import io.actd.actors.peer.PeerMessage.HashRequest;
 import io.actd.actors.peer.PeerMessage.HashResponse;
 import io.actd.actors.peer.PeerTransport;
+import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.AlarmMember;
@@ -26,9 +27,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.Signal;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,7 +46,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>On failure: restarted. A running comparison is lost, but a corrupt store stays marked.
  */
-public final class CorruptionChecker extends AbstractMatchingBehavior<CorruptionChecker.Command> {
+public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChecker.Command> {
+    /** The dispatcher for this actor, which blocks. */
+    public static final DispatcherSelector DISPATCHER = DispatcherSelector.fromConfig("actd.reads-dispatcher");
+
     private static final Logger log = LoggerFactory.getLogger(CorruptionChecker.class);
 
     /** Messages to the checker. */
@@ -87,7 +89,6 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     /** Pause after a hash step, as a multiple of the step's duration. */
     private static final int PAUSE_FACTOR = 9;
 
-    private final TimerScheduler<Command> timers;
     private final Dependencies dependencies;
     private final MemberApi member;
     private final HashCollector collector;
@@ -98,21 +99,14 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     /** The sender of a pending {@link CheckBeforeServing}. */
     private @Nullable ActorRef<Boolean> initialCheck;
 
-    /** Creates the behavior, which should run on {@link #dispatcher} and be restarted on failure. */
+    /** Creates the behavior, which should run on {@link #DISPATCHER} and be restarted on failure. */
     public static Behavior<Command> create(Dependencies dependencies) {
-        return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new CorruptionChecker(context, timers, dependencies)));
-    }
-
-    /** Returns the dispatcher for this actor, which blocks. */
-    public static DispatcherSelector dispatcher() {
-        return DispatcherSelector.fromConfig("actd.reads-dispatcher");
+        return setup((context, timers) -> new CorruptionChecker(context, timers, dependencies));
     }
 
     private CorruptionChecker(
             ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
-        super(context);
-        this.timers = timers;
+        super(context, timers);
         this.dependencies = dependencies;
         this.member = dependencies.member();
         this.collector = new HashCollector(member, dependencies.peers(), dependencies.clock());
@@ -227,23 +221,18 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     }
 
     private void onOutvoted(Set<Long> members, String evidence) {
+        long revision = member.state().store().revision();
         for (long corrupt : members) {
             log.error("the data of member {} is corrupt; {}", MemberIds.hex(corrupt), evidence);
             if (corrupt == member.memberId()) markCorrupt();
-            else
-                dependencies
-                        .peers()
-                        .send(new HashMismatch(
-                                member.memberId(),
-                                corrupt,
-                                member.state().store().revision()));
+            else dependencies.peers().send(new HashMismatch(member.memberId(), corrupt, revision));
         }
     }
 
     private void onUndecided(Set<Long> members, HashComparison comparison) {
         log.error("found data inconsistency with peers; hashes at {}", comparison);
         // The alarm of spec OP-102 names one member, that of OP-103 none.
-        boolean ofCompaction = comparison.revision() == lastComparedCompaction;
+        boolean ofCompaction = comparison.revision == lastComparedCompaction;
         boolean onlyReplicasDiffer = member.state().members().rules().hasReplicas() && comparison.votersAgree();
         if (initialCheck == null && !onlyReplicasDiffer)
             proposeAlarm(AlarmAction.ACTIVATE, ofCompaction ? 0 : Collections.min(members));

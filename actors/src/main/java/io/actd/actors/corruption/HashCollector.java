@@ -64,8 +64,9 @@ final class HashCollector {
 
     /** Records a member's hash, unless it belongs to another comparison. */
     void onResponse(HashResponse response) {
-        if (comparison == null || !comparison.isAt(response.revision(), response.compactedRevision())) return;
-        if (response.known()) comparison.recordHash(response.from(), response.hash());
+        var body = response.body();
+        if (comparison == null || !comparison.isAt(body.getRevision(), body.getCompactedRevision())) return;
+        if (body.hasHash()) comparison.recordHash(response.from(), body.getHash());
         else comparison.recordUnavailable(response.from());
     }
 
@@ -90,7 +91,7 @@ final class HashCollector {
         long self = member.memberId();
         for (long peer : running.awaited()) {
             if (peer != self)
-                peers.send(new HashRequest(self, peer, running.revision(), running.compactedRevision(), urgent));
+                peers.send(new HashRequest(self, peer, running.revision, running.compactedRevision, urgent));
         }
     }
 

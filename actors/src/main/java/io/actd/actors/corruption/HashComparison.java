@@ -27,8 +27,8 @@ final class HashComparison {
     record Undecided(Set<Long> members) implements Verdict {}
 
     private final long self;
-    private final long revision;
-    private final long compactedRevision;
+    final long revision;
+    final long compactedRevision;
     private final Set<Long> voters;
     private final Set<Long> awaited;
     private final Map<Long, Integer> hashes = new TreeMap<>();
@@ -46,14 +46,6 @@ final class HashComparison {
 
     boolean isAt(long atRevision, long compacted) {
         return atRevision == revision && compacted == compactedRevision;
-    }
-
-    long revision() {
-        return revision;
-    }
-
-    long compactedRevision() {
-        return compactedRevision;
     }
 
     /** The members whose hash is not known yet. */

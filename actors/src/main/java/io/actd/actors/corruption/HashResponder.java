@@ -6,6 +6,7 @@ import io.actd.actors.peer.PeerMessage.HashResponse;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.mvcc.compaction.IncrementalHash;
+import io.actd.protocol.peer.PeerProto;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -117,12 +118,10 @@ final class HashResponder {
 
     private void respond(HashRequest request, OptionalInt hash) {
         requests.remove(request.from());
-        send.accept(new HashResponse(
-                member.memberId(),
-                request.from(),
-                request.revision(),
-                request.compactedRevision(),
-                hash.isPresent(),
-                hash.orElse(0)));
+        var body = PeerProto.HashResponse.newBuilder()
+                .setRevision(request.revision())
+                .setCompactedRevision(request.compactedRevision());
+        hash.ifPresent(body::setHash);
+        send.accept(new HashResponse(member.memberId(), request.from(), body.build()));
     }
 }

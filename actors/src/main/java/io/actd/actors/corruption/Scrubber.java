@@ -1,6 +1,7 @@
 package io.actd.actors.corruption;
 
 import com.google.common.collect.Comparators;
+import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.CorruptStoreException;
@@ -9,7 +10,6 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.MvccStore;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>The {@link StoreRepairer} starts one for each store. Runs on the blocking dispatcher. On failure: restarted after a backoff, and
  * the scrub continues near its last position.
  */
-final class Scrubber extends AbstractMatchingBehavior<Scrubber.Command> {
+final class Scrubber extends AbstractTimerBehavior<Scrubber.Command> {
     private static final Logger log = LoggerFactory.getLogger(Scrubber.class);
 
     enum Command {
@@ -43,7 +43,6 @@ final class Scrubber extends AbstractMatchingBehavior<Scrubber.Command> {
 
     private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
-    private final TimerScheduler<Command> timers;
     private final MvccStore store;
     private final Backend backend;
     private final Environment environment;
@@ -52,8 +51,7 @@ final class Scrubber extends AbstractMatchingBehavior<Scrubber.Command> {
 
     private Scrubber(
             ActorContext<Command> context, TimerScheduler<Command> timers, MvccStore store, Environment environment) {
-        super(context);
-        this.timers = timers;
+        super(context, timers);
         this.store = store;
         this.backend = store.backend().stored();
         this.environment = environment;
@@ -61,8 +59,7 @@ final class Scrubber extends AbstractMatchingBehavior<Scrubber.Command> {
     }
 
     static Behavior<Command> create(MvccStore store, Environment environment) {
-        return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new Scrubber(context, timers, store, environment)));
+        return setup((context, timers) -> new Scrubber(context, timers, store, environment));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.actd.actors.health.Measurement;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
+import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.actors.supervision.Supervision;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.CorruptStoreException;
@@ -22,7 +23,6 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.Terminated;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -39,7 +39,10 @@ import org.slf4j.LoggerFactory;
  * <p>Senders: the store and the applier send {@link Check}, and each peer one request at a time. Reads wait for this actor, so it has a
  * dispatcher of its own. On failure: restarted with its child, the {@link Scrubber}. The store remembers the damage.
  */
-public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.Command> {
+public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Command> {
+    /** The dispatcher for this actor, which blocks. */
+    public static final DispatcherSelector DISPATCHER = DispatcherSelector.fromConfig("actd.repair-dispatcher");
+
     private static final Logger log = LoggerFactory.getLogger(StoreRepairer.class);
 
     /** What an operator can do about damage that no member can repair. */
@@ -79,7 +82,6 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
             Runnable checkStore,
             Consumer<Measurement> onMeasured) {}
 
-    private final TimerScheduler<Command> timers;
     private final Dependencies dependencies;
     private final MemberApi member;
     private final MvccStore store;
@@ -94,22 +96,15 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
     /** The applied index when damage was last reported. */
     private long reportedAtIndex = Long.MAX_VALUE;
 
-    /** Creates the behavior, which must be spawned on {@link #dispatcher()}. */
+    /** Creates the behavior, which must be spawned on {@link #DISPATCHER}. */
     public static Behavior<Command> create(Dependencies dependencies) {
-        return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new StoreRepairer(context, timers, dependencies)));
-    }
-
-    /** Returns the dispatcher for this actor, which blocks. */
-    public static DispatcherSelector dispatcher() {
-        return DispatcherSelector.fromConfig("actd.repair-dispatcher");
+        return setup((context, timers) -> new StoreRepairer(context, timers, dependencies));
     }
 
     /** Each instance looks after one store. */
     private StoreRepairer(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
-        super(context);
+        super(context, timers);
         var environment = dependencies.environment();
-        this.timers = timers;
         this.dependencies = dependencies;
         this.member = dependencies.member();
         this.store = member.state().store();
@@ -119,7 +114,7 @@ public final class StoreRepairer extends AbstractMatchingBehavior<StoreRepairer.
         this.scrubber = context.spawn(
                 Supervision.restartSlowly(Scrubber.create(store, environment), environment.failpoints()),
                 "scrubber-" + Long.toUnsignedString(member.nextRequestId()),
-                StoreFlusher.dispatcher());
+                StoreFlusher.DISPATCHER);
         context.watch(scrubber);
         var self = context.getSelf();
         damage.setListener(() -> self.tell(Check.INSTANCE));

@@ -15,6 +15,7 @@ import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.LeaderRequest;
 import io.actd.actors.peer.PeerMessage.LeaderResponse;
 import io.actd.actors.peer.PeerTransport;
+import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
@@ -38,7 +39,6 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.Signal;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -56,7 +56,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  *
  * <p>On failure: restarted; pending requests fail.
  */
-public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Command> {
+public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder.Command> {
     /** Messages to this actor. */
     public sealed interface Command {}
 
@@ -112,8 +112,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
         }
     }
 
-    private final ActorRef<Command> self;
-    private final TimerScheduler<Command> timers;
+    private final ActorRef<Command> self = getContext().getSelf();
     private final MemberApi member;
     private final BiConsumer<Long, ResponseCallback> promoter;
     private final ActorRef<Lessor.Command> lessor;
@@ -135,9 +134,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
             PeerTransport peers,
             MemberConfig config,
             Clock clock) {
-        super(context);
-        this.self = context.getSelf();
-        this.timers = timers;
+        super(context, timers);
         this.member = member;
         this.promoter = promoter;
         this.lessor = lessor;
@@ -158,8 +155,8 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
             PeerTransport peers,
             MemberConfig config,
             Clock clock) {
-        return Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new LeaderForwarder(context, timers, member, promoter, lessor, peers, config, clock)));
+        return setup((context, timers) ->
+                new LeaderForwarder(context, timers, member, promoter, lessor, peers, config, clock));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.actd.actors.member;
 
 import com.google.common.collect.ImmutableList;
+import com.google.protobuf.Message;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.PeerConnections;
@@ -35,11 +36,14 @@ public interface MemberApi extends ProposalApi, ReadApi {
     /** Returns the identity of the disk that holds the WAL, and the cluster incarnation that the WAL belongs to. */
     DiskIdentity disk();
 
-    /** Renews a lease and responds with a {@code LeaseKeepAliveResponse} (spec L-10 to L-14). */
-    void keepAlive(long leaseId, ResponseCallback callback);
-
-    /** Responds with a {@code LeaseTimeToLiveResponse} without keys (spec L-16). */
-    void timeToLive(long leaseId, ResponseCallback callback);
+    /**
+     * Has the leader, which may be another member, serve a request that bypasses the log.
+     *
+     * @param request a {@code LeaseKeepAliveRequest} (spec L-10 to L-14), a {@code LeaseTimeToLiveRequest}, whose
+     *     response has no keys (spec L-16), or a {@code MoveLeaderRequest}. It must have only its ID set, so that it is
+     *     small whatever a client has sent
+     */
+    void forward(Message.Builder request, ResponseCallback callback);
 
     /** Lists all leases in a {@code LeaseLeasesResponse} (spec L-17). */
     void leases(ResponseCallback callback);
@@ -56,9 +60,6 @@ public interface MemberApi extends ProposalApi, ReadApi {
      * (spec MT-12).
      */
     void transferLeadership(long to, TransferReason reason, ResponseCallback callback);
-
-    /** Has the leader, which may be another member, run {@link #transferLeadership}. */
-    void forwardLeadershipTransfer(long to, ResponseCallback callback);
 
     /** Returns the IDs of the members whose logs have this index. Only a leader knows any. */
     default CompletionStage<Set<Long>> findReplicas(long index) {

@@ -87,12 +87,7 @@ final class MessageCodec {
                         .setRevision(m.revision())
                         .setCompactedRevision(m.compactedRevision())
                         .setUrgent(m.urgent()));
-            case PeerMessage.HashResponse m -> {
-                var response = out.getHashResponseBuilder()
-                        .setRevision(m.revision())
-                        .setCompactedRevision(m.compactedRevision());
-                if (m.known()) response.setHash(m.hash());
-            }
+            case PeerMessage.HashResponse m -> out.setHashResponse(m.body());
             case PeerMessage.HashMismatch m ->
                 out.setHashMismatch(PeerProto.HashMismatch.newBuilder().setRevision(m.revision()));
             case PeerMessage.RecordRequest m -> out.setRecordRequest(m.body());
@@ -219,13 +214,10 @@ final class MessageCodec {
                 var m = in.getHeartbeat();
                 yield raft(new Message.Heartbeat(from, to, term, m.getCommitIndex(), m.getReadRound()));
             }
-            case HEARTBEAT_RESPONSE ->
-                raft(new Message.HeartbeatResponse(
-                        from,
-                        to,
-                        term,
-                        in.getHeartbeatResponse().getReadRound(),
-                        in.getHeartbeatResponse().getNeededSnapshotIndex()));
+            case HEARTBEAT_RESPONSE -> {
+                var m = in.getHeartbeatResponse();
+                yield raft(new Message.HeartbeatResponse(from, to, term, m.getReadRound(), m.getNeededSnapshotIndex()));
+            }
             case INSTALL_SNAPSHOT -> raft(new Message.InstallSnapshot(from, to, term, decode(in.getInstallSnapshot())));
             case TIMEOUT_NOW -> raft(new Message.TimeoutNow(from, to, term));
             case FORWARDED_PROPOSAL -> raft(decode(in.getForwardedProposal(), from, to, term));
@@ -254,16 +246,13 @@ final class MessageCodec {
                         m.getTotalBytes());
             }
             case SNAPSHOT_ACK -> new PeerMessage.SnapshotAck(from, to, in.getSnapshotAck());
-            case LEADER_REQUEST ->
-                new LeaderRequest(from, to, in.getLeaderRequest().getId(), decode(in.getLeaderRequest()));
+            case LEADER_REQUEST -> decode(in.getLeaderRequest(), from, to);
             case LEADER_RESPONSE -> decode(in.getLeaderResponse(), from, to);
             case LEADER_BATCH ->
                 new PeerMessage.LeaderBatch(
                         from,
                         to,
-                        Lists.transform(
-                                in.getLeaderBatch().getRequestsList(),
-                                m -> new LeaderRequest(from, to, m.getId(), decode(m))),
+                        Lists.transform(in.getLeaderBatch().getRequestsList(), m -> decode(m, from, to)),
                         Lists.transform(in.getLeaderBatch().getResponsesList(), m -> decode(m, from, to)));
 
             case ALIVE -> new PeerMessage.Alive(from, to, in.getAlive());
@@ -276,27 +265,19 @@ final class MessageCodec {
                 yield new PeerMessage.QueryResponse(from, to, m.getId(), status);
             }
             case LEAVING -> new PeerMessage.Leaving(from, to, in.getLeaving());
-            case REPORT_REQUEST ->
-                new PeerMessage.Query(
-                        from,
-                        to,
-                        in.getReportRequest().getId(),
-                        in.getReportRequest().getAfter());
-            case REPORT_RESPONSE ->
-                new PeerMessage.QueryResponse(
-                        from,
-                        to,
-                        in.getReportResponse().getId(),
-                        in.getReportResponse().getReport());
+            case REPORT_REQUEST -> {
+                var m = in.getReportRequest();
+                yield new PeerMessage.Query(from, to, m.getId(), m.getAfter());
+            }
+            case REPORT_RESPONSE -> {
+                var m = in.getReportResponse();
+                yield new PeerMessage.QueryResponse(from, to, m.getId(), m.getReport());
+            }
             case HASH_REQUEST -> {
                 var m = in.getHashRequest();
                 yield new PeerMessage.HashRequest(from, to, m.getRevision(), m.getCompactedRevision(), m.getUrgent());
             }
-            case HASH_RESPONSE -> {
-                var m = in.getHashResponse();
-                yield new PeerMessage.HashResponse(
-                        from, to, m.getRevision(), m.getCompactedRevision(), m.hasHash(), m.getHash());
-            }
+            case HASH_RESPONSE -> new PeerMessage.HashResponse(from, to, in.getHashResponse());
             case HASH_MISMATCH ->
                 new PeerMessage.HashMismatch(from, to, in.getHashMismatch().getRevision());
             case RECORD_REQUEST -> new PeerMessage.RecordRequest(from, to, in.getRecordRequest());
@@ -332,15 +313,17 @@ final class MessageCodec {
         return new PeerMessage.LeaderResponse(from, to, in.getId(), in.getResponse(), error);
     }
 
-    private static MessageLite decode(PeerProto.LeaderRequest in) {
+    private static LeaderRequest decode(PeerProto.LeaderRequest in, long from, long to) {
         try {
-            return switch (in.getRequestCase()) {
-                case LEASE_KEEP_ALIVE -> LeaseKeepAliveRequest.parseFrom(in.getLeaseKeepAlive());
-                case LEASE_TIME_TO_LIVE -> LeaseTimeToLiveRequest.parseFrom(in.getLeaseTimeToLive());
-                case MOVE_LEADER -> MoveLeaderRequest.parseFrom(in.getMoveLeader());
-                case MEMBER_PROMOTE -> MemberPromoteRequest.parseFrom(in.getMemberPromote());
-                case REQUEST_NOT_SET -> throw new IllegalArgumentException("unknown request type");
-            };
+            MessageLite request =
+                    switch (in.getRequestCase()) {
+                        case LEASE_KEEP_ALIVE -> LeaseKeepAliveRequest.parseFrom(in.getLeaseKeepAlive());
+                        case LEASE_TIME_TO_LIVE -> LeaseTimeToLiveRequest.parseFrom(in.getLeaseTimeToLive());
+                        case MOVE_LEADER -> MoveLeaderRequest.parseFrom(in.getMoveLeader());
+                        case MEMBER_PROMOTE -> MemberPromoteRequest.parseFrom(in.getMemberPromote());
+                        case REQUEST_NOT_SET -> throw new IllegalArgumentException("unknown request type");
+                    };
+            return new LeaderRequest(from, to, in.getId(), request);
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("malformed request", e);
         }

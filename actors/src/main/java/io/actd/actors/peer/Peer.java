@@ -2,6 +2,7 @@ package io.actd.actors.peer;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
+import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.protocol.peer.PeerProto.ChannelType;
 import io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
@@ -22,7 +23,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.Signal;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * <p>When the last connection closes, it dials again at once. If the address that worked until then turns it away, the peer is reported as down.
  * A timeout proves nothing. On failure: restarted, with new connections.
  */
-final class Peer extends AbstractMatchingBehavior<Peer.Command> {
+final class Peer extends AbstractTimerBehavior<Peer.Command> {
     private static final Logger log = LoggerFactory.getLogger(Peer.class);
 
     private static final List<ChannelType> TYPES = List.of(ChannelType.STREAM, ChannelType.PIPELINE);
@@ -100,7 +100,6 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     private final PeerChannel pipeline;
     private final PeerChannel stream;
     private final Map<ChannelType, Attempt> attempts = new EnumMap<>(ChannelType.class);
-    private final TimerScheduler<Command> timers;
     private final Urls urls;
 
     /** Oldest first; may contain closed ones. */
@@ -125,9 +124,8 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
             PeerChannel stream,
             PeerChannel pipeline,
             TcpTransport transport) {
-        super(context);
+        super(context, timers);
         this.id = id;
-        this.timers = timers;
         this.urls = urls;
         this.peers = transport.context;
         this.transport = transport;
@@ -142,8 +140,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
             long id, List<PeerUrl> urls, PeerChannel stream, PeerChannel pipeline, TcpTransport transport) {
         var known = new Urls();
         known.listed = urls;
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new Peer(context, timers, id, known, stream, pipeline, transport)));
+        return setup((context, timers) -> new Peer(context, timers, id, known, stream, pipeline, transport));
     }
 
     @Override

@@ -182,10 +182,9 @@ public sealed interface PeerMessage {
     /**
      * The response to a {@link HashRequest}.
      *
-     * @param known false if the responder can no longer compute that hash
+     * @param body has no hash if the responder can no longer compute that hash
      */
-    record HashResponse(long from, long to, long revision, long compactedRevision, boolean known, int hash)
-            implements CorruptionCheck {}
+    record HashResponse(long from, long to, PeerProto.HashResponse body) implements CorruptionCheck {}
 
     /** A majority of the members agrees on the hash at that revision, but the receiver's hash differs. */
     record HashMismatch(long from, long to, long revision) implements CorruptionCheck {}

@@ -40,7 +40,7 @@ public final class PekkoCluster implements AutoCloseable {
         ActorSystem<?> create(String url) throws IOException;
     }
 
-    private final String arteryUrl;
+    final String arteryUrl;
     private final @Nullable Factory factory;
     private final boolean startsAlone;
     private volatile String nextUrl;
@@ -59,10 +59,6 @@ public final class PekkoCluster implements AutoCloseable {
         this.nextUrl = arteryUrl;
         this.factory = factory;
         this.startsAlone = startsAlone;
-    }
-
-    String arteryUrl() {
-        return arteryUrl;
     }
 
     /** Gives the next system the URL that follows the current one in this list. */

@@ -1,5 +1,6 @@
 package io.actd.actors.peer;
 
+import io.actd.actors.supervision.AbstractTimerBehavior;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,9 +17,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
 import org.apache.pekko.cluster.UniqueAddress;
@@ -39,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p>Senders: {@link TcpTransport}, each {@link Peer}, Pekko Cluster and its timers.
  * On failure: restarted, with a new actor system.
  */
-final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMonitor.Command> {
+final class ReachabilityMonitor extends AbstractTimerBehavior<ReachabilityMonitor.Command> {
     private static final Logger log = LoggerFactory.getLogger(ReachabilityMonitor.class);
 
     /** Limits how often the time outside the leader's cluster doubles. */
@@ -80,7 +79,6 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
     }
 
     private final long selfId;
-    private final TimerScheduler<Command> timers;
     private final PekkoCluster pekko;
     private final PeerListener listener;
     private final PeerMetrics metrics;
@@ -108,9 +106,8 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
             PekkoCluster pekko,
             PeerContext peers,
             Known known) {
-        super(context);
+        super(context, timers);
         this.selfId = peers.self().memberId();
-        this.timers = timers;
         this.pekko = pekko;
         this.listener = peers.listener();
         this.metrics = peers.metrics();
@@ -125,8 +122,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
 
     static Behavior<Command> create(PekkoCluster pekko, PeerContext peers) {
         var known = new Known();
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new ReachabilityMonitor(context, timers, pekko, peers, known)));
+        return setup((context, timers) -> new ReachabilityMonitor(context, timers, pekko, peers, known));
     }
 
     @Override
@@ -253,7 +249,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
             long id = member.memberId();
             var possible = addressesOf(id, current.address());
             if (id == selfId) addresses.put(id, current.address());
-            else if (!pekko.arteryUrl().isEmpty() && !possible.isEmpty())
+            else if (!pekko.arteryUrl.isEmpty() && !possible.isEmpty())
                 addresses.put(
                         id,
                         possible.stream().filter(current::contains).findFirst().orElse(possible.getFirst()));
@@ -271,7 +267,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
                 .flatMap(member -> member.peerUrls().stream())
                 .sorted()
                 .toList());
-        var announced = id == selfId ? pekko.arteryUrl() : known.announced.get(id);
+        var announced = id == selfId ? pekko.arteryUrl : known.announced.get(id);
         if (announced == null) return listed;
         var first = PeerUrl.forArtery(List.of(announced));
         // If the membership lacks the announced URL, its URLs may be outdated and lead to another member.

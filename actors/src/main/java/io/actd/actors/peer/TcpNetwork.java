@@ -186,7 +186,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
                 .setIncarnationId(self.clusterId())
                 .setMemberId(self.memberId())
                 .setProcessId(processId)
-                .setArteryUrl(cluster.arteryUrl())
+                .setArteryUrl(cluster.arteryUrl)
                 .build();
         // A longer message would not fit into the heap when it is decoded, logged and applied.
         long inboundBytes = Math.min(Runtime.getRuntime().maxMemory() / 4, 2L * FrameDecoder.MAX_MESSAGE_BYTES);

@@ -186,7 +186,7 @@ final class TcpTransport implements PeerTransport {
         var response = HandshakeResponse.newBuilder().setResponder(hello).build();
         var connection = PeerConnection.of(channel, request.getSender(), request.getType(), response, context);
         accepted.add(connection);
-        connection.onClosed(() -> forget(connection));
+        connection.onClosed(() -> accepted.remove(connection));
         var peer = peers.get(request.getSender().getMemberId());
         if (peer != null) {
             peer.actor().tell(new Peer.Accepted(connection));
@@ -197,10 +197,6 @@ final class TcpTransport implements PeerTransport {
                 .filter(other -> !peers.containsKey(other.remote.getMemberId()))
                 .toList();
         if (unknown.size() > MAX_UNKNOWN) unknown.getFirst().close("too many unknown members");
-    }
-
-    private synchronized void forget(PeerConnection connection) {
-        accepted.remove(connection);
     }
 
     CompletableFuture<PeerConnection> dial(long memberId, PeerUrl url, ChannelType type) {

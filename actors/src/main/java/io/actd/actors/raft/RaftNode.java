@@ -124,7 +124,7 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
         var applier = context.spawn(
                 Supervision.stopOnFailure(Applier.create(dependencies.applier(), report), failpoints),
                 "applier",
-                Applier.dispatcher());
+                Applier.DISPATCHER);
         context.watch(walWriter);
         context.watch(applier);
         this.driver = new RaftDriver(context, dependencies, walWriter, applier);

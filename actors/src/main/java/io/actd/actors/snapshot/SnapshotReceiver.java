@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.actd.actors.applier.ReceivedSnapshot;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
+import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.ProgressReporter;
@@ -19,9 +20,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Signal;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
@@ -37,7 +36,7 @@ import org.slf4j.event.Level;
  *
  * <p>A snapshot never uses the disk's reserve. If it does not fit, the receiver rejects it, and repeats the rejection until there is room.
  */
-public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotReceiver.Command> {
+public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiver.Command> {
     /** The messages of the receiver. */
     public sealed interface Command {}
 
@@ -81,7 +80,6 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     /** A completely received, durable snapshot. Its backend stays open, since it is likely to be installed soon. */
     private record CompleteSnapshot(SnapshotMetadata metadata, Backend backend) {}
 
-    private final TimerScheduler<Command> timers;
     private final SnapshotDependencies dependencies;
     /**
      * The highest transfer id of each sender; transfers with lower ids are obsolete. Cleared after the idle timeout.
@@ -106,9 +104,8 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
 
     private SnapshotReceiver(
             ActorContext<Command> context, TimerScheduler<Command> timers, SnapshotDependencies dependencies) {
-        super(context);
+        super(context, timers);
         context.setLoggerName(SnapshotReceiver.class); // otherwise Pekko names the logger after the timer
-        this.timers = timers;
         this.dependencies = dependencies;
         this.lastChunkNanos = now();
         timers.startTimerWithFixedDelay(
@@ -117,8 +114,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
 
     /** Creates the receiver, which must be spawned on the blocking dispatcher. */
     public static Behavior<Command> create(SnapshotDependencies dependencies) {
-        return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new SnapshotReceiver(context, timers, dependencies)));
+        return setup((context, timers) -> new SnapshotReceiver(context, timers, dependencies));
     }
 
     @Override

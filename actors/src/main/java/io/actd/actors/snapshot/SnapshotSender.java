@@ -3,6 +3,7 @@ package io.actd.actors.snapshot;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.actors.api.LogMemory;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
+import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.persistence.environment.ProgressReporter;
 import io.actd.protocol.peer.PeerProto.SnapshotAck;
 import io.actd.raft.SnapshotMetadata;
@@ -16,7 +17,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Signal;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -31,7 +31,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * receiver times out, it is reported as undelivered, and the Raft core retries after the peer's next heartbeat
  * response. Runs on the blocking dispatcher.
  */
-public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSender.Command> {
+public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.Command> {
     /** The messages of a sender. */
     public sealed interface Command {}
 
@@ -58,7 +58,6 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     /** The memory for unsent messages must have room for the windows of several transfers. */
     private static final int WINDOWS_IN_BUDGET = 4;
 
-    private final TimerScheduler<Command> timers;
     private final SnapshotDependencies source;
     private final SnapshotSettings settings;
     private final long peer;
@@ -95,9 +94,8 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
             long transferId,
             SnapshotPacer pacer,
             ActorRef<Finished> owner) {
-        super(context);
+        super(context, timers);
         context.setLoggerName(SnapshotSender.class); // otherwise Pekko names the logger after the timer
-        this.timers = timers;
         this.source = source;
         this.settings = source.settings();
         this.peer = peer;
@@ -131,11 +129,11 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
      */
     static Behavior<Command> create(
             SnapshotDependencies source, long peer, long transferId, SnapshotPacer pacer, ActorRef<Finished> owner) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+        return setup((context, timers) -> {
             var sender = new SnapshotSender(context, timers, source, peer, transferId, pacer, owner);
             sender.fillWindow();
             return sender;
-        }));
+        });
     }
 
     @Override

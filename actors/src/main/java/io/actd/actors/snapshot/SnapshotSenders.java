@@ -68,7 +68,7 @@ public final class SnapshotSenders<C> {
         var behavior = Supervision.stopOnFailure(
                 SnapshotSender.create(source, peer, id, pacer, finishedAdapter),
                 source.environment().failpoints());
-        var sender = context.spawn(behavior, name, StoreFlusher.dispatcher());
+        var sender = context.spawn(behavior, name, StoreFlusher.DISPATCHER);
         // Reports a sender that crashes or fails to start. After a normal finish this message is stale and ignored.
         context.watchWith(
                 sender, wrapFinished.apply(new SnapshotSender.Finished(peer, id, SnapshotMetadata.NONE, false)));

@@ -14,7 +14,8 @@ import java.util.List;
  * <p>Thread-safe. Reads block. They throw {@link io.actd.persistence.mvcc.read.ReadCompactedException} or {@link io.actd.persistence.backend.BackendClosedException}
  * if the store no longer has the events; the RPC must then fail.
  */
-public final class DeferredWatchResponse implements OutgoingResponse {
+public record DeferredWatchResponse(HistoryReader reader, WatchSpec spec, WatchResponse head, Extent extent)
+        implements OutgoingResponse {
     /** The position after the last chunk. */
     public static final int END = Integer.MAX_VALUE;
 
@@ -27,33 +28,12 @@ public final class DeferredWatchResponse implements OutgoingResponse {
      */
     public record Chunk(List<Event> events, int sub, int next) {}
 
-    private final HistoryReader reader;
-    private final WatchSpec spec;
-    private final WatchResponse head;
-    private final Extent extent;
-
     /** The events that belong to one response. */
     record Extent(int firstSub, int lastSub, int events, long fieldBytes) {}
-
-    DeferredWatchResponse(HistoryReader reader, WatchSpec spec, WatchResponse head, Extent extent) {
-        this.reader = reader;
-        this.spec = spec;
-        this.head = head;
-        this.extent = extent;
-    }
-
-    @Override
-    public WatchResponse head() {
-        return head;
-    }
 
     @Override
     public long sizeBytes() {
         return head.getSerializedSize() + extent.fieldBytes();
-    }
-
-    int eventCount() {
-        return extent.events();
     }
 
     /** Returns the position of the first chunk. */

@@ -86,7 +86,7 @@ final class ResponseQueue {
     void sendNow(Watcher watch, DeferredWatchResponse response) {
         watch.idle = false;
         watch.resumeRevision = watch.next + 1;
-        metrics.count(MemberCounter.WATCH_EVENTS_SENT, response.eventCount());
+        metrics.count(MemberCounter.WATCH_EVENTS_SENT, response.extent().events());
         busy = true;
         sink.send(List.of(response));
     }

@@ -95,7 +95,7 @@ class SnapshotInstallTest {
         var pacing = new StoreFlusher.CompactionPacing(100, Duration.ofMillis(1));
         var files = new StoreFlusher.Storage(state, stores, "db");
         var flusher = kit.spawn(
-                StoreFlusher.create(files, pacing, Clock.system(), MemberMetrics.NONE), StoreFlusher.dispatcher());
+                StoreFlusher.create(files, pacing, Clock.system(), MemberMetrics.NONE), StoreFlusher.DISPATCHER);
         applier = kit.spawn(Applier.create(
                 new ApplierDependencies(
                         state,

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -97,7 +98,9 @@ class ActorFailureTest {
 
             now.set(true);
             cluster.member(2).put("k", "meanwhile"); // gives all members work; the failing member may be the leader
-            api.keepAlive(7, outcome -> {}); // and the forwarder, which has no part in a Put
+            api.forward(
+                    LeaseKeepAliveRequest.newBuilder().setID(7),
+                    outcome -> {}); // and the forwarder, which has no part in a Put
 
             var reason = reasons(Objects.requireNonNull(member.exitCause()));
             assertTrue(reason.contains("failpoint actor-" + actor + " reached"), reason);

@@ -111,7 +111,8 @@ class ClusterLeaseTest {
             cluster.network.drop(message -> message instanceof PeerMessage.LeaderBatch batch
                     && batch.requests().stream().allMatch(each -> each.request() instanceof LeaseTimeToLiveRequest)
                     && batch.responses().isEmpty());
-            for (int i = 0; i < 15_000; i++) follower.api().timeToLive(8, outcome -> {});
+            for (int i = 0; i < 15_000; i++)
+                follower.api().forward(LeaseTimeToLiveRequest.newBuilder().setID(8), outcome -> {});
             assertEquals(600, follower.keepAlive(7).getTTL());
         }
     }

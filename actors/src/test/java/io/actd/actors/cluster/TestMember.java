@@ -48,8 +48,10 @@ import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
@@ -320,7 +322,7 @@ public final class TestMember {
     }
 
     public CompletableFuture<Outcome> keepAliveLater(long lease) {
-        return ask(callback -> api().keepAlive(lease, callback));
+        return ask(callback -> api().forward(LeaseKeepAliveRequest.newBuilder().setID(lease), callback));
     }
 
     LeaseKeepAliveResponse keepAlive(long lease) {
@@ -330,7 +332,8 @@ public final class TestMember {
     LeaseTimeToLiveResponse timeToLive(long lease) {
         return new LeaseListings(api())
                 .withKeys(
-                        ok(LeaseTimeToLiveResponse.class, ask(callback -> api().timeToLive(lease, callback))),
+                        ok(LeaseTimeToLiveResponse.class, ask(callback -> api().forward(
+                                        LeaseTimeToLiveRequest.newBuilder().setID(lease), callback))),
                         key -> {});
     }
 

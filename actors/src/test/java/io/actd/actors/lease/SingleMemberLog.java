@@ -1,5 +1,6 @@
 package io.actd.actors.lease;
 
+import com.google.protobuf.Message;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.PeerConnections;
@@ -256,11 +257,6 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public void forwardLeadershipTransfer(long to, ResponseCallback callback) {
-        throw new AssertionError("unexpected leadership transfer");
-    }
-
-    @Override
     public void transferLeadership(long to, TransferReason reason, ResponseCallback callback) {
         throw new AssertionError("unexpected leadership transfer");
     }
@@ -331,13 +327,8 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public void keepAlive(long leaseId, ResponseCallback callback) {
-        throw new AssertionError("unexpected lease request");
-    }
-
-    @Override
-    public void timeToLive(long leaseId, ResponseCallback callback) {
-        throw new AssertionError("unexpected lease request");
+    public void forward(Message.Builder request, ResponseCallback callback) {
+        throw new AssertionError("unexpected request to the leader");
     }
 
     @Override

@@ -109,7 +109,14 @@ final class SampleMessages {
                                 .build()),
                 new PeerMessage.ProposalsRejected(1, 2, 7, List.of(5L, -6L)),
                 new PeerMessage.HashRequest(1, 2, 100, -1, true),
-                new PeerMessage.HashResponse(1, 2, 100, 90, true, -7),
+                new PeerMessage.HashResponse(
+                        1,
+                        2,
+                        PeerProto.HashResponse.newBuilder()
+                                .setRevision(100)
+                                .setCompactedRevision(90)
+                                .setHash(-7)
+                                .build()),
                 new PeerMessage.HashMismatch(1, 2, 100),
                 new PeerMessage.RecordRequest(
                         1,

@@ -36,7 +36,7 @@ class HeartbeatMonitorTest {
 
     private void responseFrom(long peer, long at) {
         clock.set(Duration.ofMillis(at));
-        heartbeats.onResponse(new Message.HeartbeatResponse(peer, 1, 5, 0));
+        heartbeats.onResponse(new Message.HeartbeatResponse(peer, 1, 5, 0, 0));
     }
 
     @Test

@@ -144,7 +144,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
         disk.createDirectories(SNAP);
         follower = state(stores.open("db").backend());
         owner = kit.spawn(owner());
-        receiver = kit.spawn(receiving(), StoreFlusher.dispatcher());
+        receiver = kit.spawn(receiving(), StoreFlusher.DISPATCHER);
     }
 
     private StateMachine state(Backend backend) {
@@ -300,7 +300,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
 
     void restartReceiver() {
         kit.stop(receiver);
-        receiver = kit.spawn(receiving(), StoreFlusher.dispatcher());
+        receiver = kit.spawn(receiving(), StoreFlusher.DISPATCHER);
     }
 
     SnapshotReceiver.OpenResponse open(SnapshotMetadata metadata) {

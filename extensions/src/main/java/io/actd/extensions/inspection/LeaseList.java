@@ -3,6 +3,7 @@ package io.actd.extensions.inspection;
 import com.google.protobuf.ByteString;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.LeaseListResponse;
@@ -59,7 +60,7 @@ public record LeaseList(LeaseListRequest request, ByteString servicePrefix, Sema
         var answered = new CompletableFuture<Boolean>();
         call.state().clock().schedule(TTL_TIMEOUT, () -> answered.complete(false));
         for (var lease : page.getLeasesList()) {
-            member.timeToLive(lease.getID(), outcome -> {
+            member.forward(LeaseTimeToLiveRequest.newBuilder().setID(lease.getID()), outcome -> {
                 if (outcome instanceof Outcome.Success(LeaseTimeToLiveResponse ttl))
                     ttls.put(lease.getID(), ttl.getTTL());
                 if (missing.decrementAndGet() > 0) return;

@@ -5,9 +5,9 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
+import io.actd.persistence.environment.UncheckedIo;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.function.UnaryOperator;
@@ -56,21 +56,17 @@ final class JsonTranscoder {
     /** Returns the function that gives the JSON text for each part of such a message. */
     static UnaryOperator<byte[]> inParts(Descriptor type, int sizeBytes) {
         var text = new OutputBuffer();
-        try {
+        return UncheckedIo.get(() -> {
             var out = JsonWriter.generator(text);
             var transcoder = new JsonTranscoder(type, sizeBytes, out);
             return part -> {
-                try {
+                UncheckedIo.run(() -> {
                     transcoder.write(part);
                     out.flush();
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
+                });
                 return text.take();
             };
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        });
     }
 
     /** Translates the next part. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Doubles;
 import io.actd.grpc.metrics.ApiMetrics.Format;
+import io.actd.persistence.environment.UncheckedIo;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
@@ -13,6 +14,7 @@ import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.core.metrics.MetricWithFixedMetadata;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusProtobufWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -23,8 +25,6 @@ import io.prometheus.metrics.model.snapshots.DataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.UnknownSnapshot;
 import io.prometheus.metrics.model.snapshots.UnknownSnapshot.UnknownDataPointSnapshot;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
@@ -53,14 +53,15 @@ public final class MetricRegistry {
     }
 
     public MetricFamily<CounterDataPoint> counters(String name, String help, String... labels) {
-        var counter = Counter.builder()
-                .name(name)
-                .help(help)
-                .labelNames(labels)
-                .withoutExemplars()
-                .build();
+        var counter =
+                named(Counter.builder(), name, help, labels).withoutExemplars().build();
         registry.register(name.endsWith("_total") ? counter : untyped(name, help, counter));
         return new MetricFamily<>(counter, DISCARDED_COUNTER);
+    }
+
+    private static <B extends MetricWithFixedMetadata.Builder<B, ?>> B named(
+            B builder, String name, String help, String[] labels) {
+        return builder.name(name).help(help).labelNames(labels);
     }
 
     /** The library appends {@code _total} to the name of a counter. Some of etcd's counters lack it, and keep their names this way. */
@@ -83,10 +84,7 @@ public final class MetricRegistry {
     }
 
     public void counters(String name, String help, List<String> labels, Consumer<CounterWithCallback.Callback> source) {
-        CounterWithCallback.builder()
-                .name(name)
-                .help(help)
-                .labelNames(labels.toArray(String[]::new))
+        named(CounterWithCallback.builder(), name, help, labels.toArray(String[]::new))
                 .callback(source)
                 .register(registry);
     }
@@ -96,12 +94,8 @@ public final class MetricRegistry {
     }
 
     public MetricFamily<GaugeDataPoint> gauges(String name, String help, String... labels) {
-        var gauge = Gauge.builder()
-                .name(name)
-                .help(help)
-                .labelNames(labels)
-                .withoutExemplars()
-                .register(registry);
+        var gauge =
+                named(Gauge.builder(), name, help, labels).withoutExemplars().register(registry);
         return new MetricFamily<>(gauge, DISCARDED_GAUGE);
     }
 
@@ -111,10 +105,7 @@ public final class MetricRegistry {
     }
 
     public void gauges(String name, String help, List<String> labels, Consumer<GaugeWithCallback.Callback> source) {
-        GaugeWithCallback.builder()
-                .name(name)
-                .help(help)
-                .labelNames(labels.toArray(String[]::new))
+        named(GaugeWithCallback.builder(), name, help, labels.toArray(String[]::new))
                 .callback(source)
                 .register(registry);
     }
@@ -130,10 +121,7 @@ public final class MetricRegistry {
 
     public MetricFamily<DistributionDataPoint> histograms(
             String name, String help, HistogramBuckets buckets, String... labels) {
-        var histogram = Histogram.builder()
-                .name(name)
-                .help(help)
-                .labelNames(labels)
+        var histogram = named(Histogram.builder(), name, help, labels)
                 .classicOnly()
                 .classicUpperBounds(Doubles.toArray(buckets.bounds()))
                 .withoutExemplars()
@@ -169,11 +157,7 @@ public final class MetricRegistry {
 
     private byte[] encode(ExpositionFormatWriter writer) {
         var out = new ByteArrayOutputStream();
-        try {
-            writer.write(out, registry.scrape(), EscapingScheme.UNDERSCORE_ESCAPING);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        UncheckedIo.run(() -> writer.write(out, registry.scrape(), EscapingScheme.UNDERSCORE_ESCAPING));
         return out.toByteArray();
     }
 }

@@ -42,7 +42,7 @@ public final class CommandLine {
             set(settings, named, value);
         }
         if (i < args.size()) throw new ConfigException("\"" + args.get(i) + "\" is not a valid flag");
-        for (var used : settings.usedNames()) {
+        for (var used : settings.usedNames) {
             if (settings.isOverridden(used)) {
                 throw new ConfigException("cannot set --" + used.name() + " and --" + used.flag()
                         + " at the same time, please use --" + used.flag() + " only");

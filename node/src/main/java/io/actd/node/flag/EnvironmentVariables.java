@@ -53,7 +53,7 @@ public final class EnvironmentVariables {
 
     private static void applyVariable(FlagValues settings, FlagTable.Name named, String variable, String value)
             throws ConfigException, ShadowedVariableException {
-        if (settings.usedNames().contains(named)) {
+        if (settings.usedNames.contains(named)) {
             throw new ShadowedVariableException(variable + "=" + redact(variable, value));
         }
         try {

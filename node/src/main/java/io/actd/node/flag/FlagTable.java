@@ -3,9 +3,8 @@ package io.actd.node.flag;
 import com.google.common.io.Resources;
 import io.actd.extensions.Extension;
 import io.actd.node.extension.Extensions;
+import io.actd.persistence.environment.UncheckedIo;
 import io.actd.protocol.Suggestions;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +33,7 @@ public final class FlagTable {
         }
     }
 
-    private final List<Extension> extensions;
+    final List<Extension> extensions;
     private final Map<String, List<Flag>> groups = new LinkedHashMap<>();
     private final Map<String, Flag> flags = new LinkedHashMap<>();
     private final Map<String, Name> names = new LinkedHashMap<>();
@@ -52,12 +51,9 @@ public final class FlagTable {
     }
 
     private static List<String> linesOf(Class<?> owner) {
-        try {
-            var resource = owner.getResource("flags.table");
-            return resource == null ? List.of() : Resources.readLines(resource, StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        var resource = owner.getResource("flags.table");
+        if (resource == null) return List.of();
+        return UncheckedIo.get(() -> Resources.readLines(resource, StandardCharsets.UTF_8));
     }
 
     private FlagTable(List<String> lines, List<Extension> extensions) {
@@ -122,10 +118,6 @@ public final class FlagTable {
                 .filter(flag -> name.length() > 5 || flag.regionMatches(true, 0, name, 0, 1))
                 .toList();
         return Suggestions.similar(name, visible);
-    }
-
-    List<Extension> extensions() {
-        return extensions;
     }
 
     /** Returns all flags in table order, including hidden ones. */

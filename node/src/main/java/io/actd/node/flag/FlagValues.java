@@ -33,7 +33,7 @@ public final class FlagValues implements Flags {
     private final FlagTable table;
     private final Map<String, String> given = new HashMap<>();
     /** The names, current or deprecated, under which values were set, in order. */
-    private final Set<FlagTable.Name> usedNames = new LinkedHashSet<>();
+    final Set<FlagTable.Name> usedNames = new LinkedHashSet<>();
     /** The deprecated gate flags in the syntax of {@code --feature-gates}, each followed by a comma. */
     private final StringBuilder deprecatedGates = new StringBuilder();
 
@@ -61,7 +61,7 @@ public final class FlagValues implements Flags {
 
     /** Returns the extensions whose flags these values include. */
     public List<Extension> extensions() {
-        return table.extensions();
+        return table.extensions;
     }
 
     /** Returns a copy in which the defaults that the extensions have for these values count as set. */
@@ -102,11 +102,6 @@ public final class FlagValues implements Flags {
 
     public List<Flag> changedFlags() {
         return table.flags().stream().filter(f -> !isDefault(f.name())).toList();
-    }
-
-    /** Returns the names, current or deprecated, that were set. */
-    Set<FlagTable.Name> usedNames() {
-        return usedNames;
     }
 
     /** Returns a warning for each deprecated name that was set. */

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The metrics of the API layer (spec operations.md §8.1, §8.3, §8.5). */
-final class ApiMeters implements ApiMetrics {
+final class ApiMeters extends Meters implements ApiMetrics {
     private static final String[] METHOD = {"grpc_type", "grpc_service", "grpc_method"};
 
     /** The {@code type} label of {@code etcd_server_request_duration_seconds}, by gRPC method. */
@@ -43,26 +43,49 @@ final class ApiMeters implements ApiMetrics {
 
     private static final Logger log = LoggerFactory.getLogger(ApiMeters.class);
 
-    private final MetricRegistry registry;
     private final Duration slowUnary;
-    private final MetricFamily<CounterDataPoint> started;
-    private final MetricFamily<CounterDataPoint> handled;
-    private final MetricFamily<CounterDataPoint> messagesReceived;
-    private final MetricFamily<CounterDataPoint> messagesSent;
+    private final MetricFamily<CounterDataPoint> started =
+            registry.counters("grpc_server_started_total", "RPCs started.", METHOD);
+    private final MetricFamily<CounterDataPoint> handled = registry.counters(
+            "grpc_server_handled_total",
+            "RPCs completed, by status code.",
+            "grpc_type",
+            "grpc_service",
+            "grpc_method",
+            "grpc_code");
+    private final MetricFamily<CounterDataPoint> messagesReceived =
+            registry.counters("grpc_server_msg_received_total", "gRPC messages received from clients.", METHOD);
+    private final MetricFamily<CounterDataPoint> messagesSent =
+            registry.counters("grpc_server_msg_sent_total", "gRPC messages sent to clients.", METHOD);
     private final @Nullable MetricFamily<DistributionDataPoint> handlingTimes;
-    private final CounterDataPoint bytesReceived;
-    private final CounterDataPoint bytesSent;
+    private final CounterDataPoint bytesReceived = registry.counter(
+            "etcd_network_client_grpc_received_bytes_total", "Bytes received from gRPC and JSON clients.");
+    private final CounterDataPoint bytesSent =
+            registry.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes sent to gRPC and JSON clients.");
     private final MemberMeters member;
-    private final MetricFamily<CounterDataPoint> clientRequests;
-    private final MetricFamily<DistributionDataPoint> ranges;
-    private final DistributionDataPoint successfulRanges;
-    private final DistributionDataPoint hashes;
-    private final DistributionDataPoint hashesUpToRevision;
-    private final CounterDataPoint healthSuccess;
-    private final CounterDataPoint healthFailures;
-    private final MetricFamily<DistributionDataPoint> requests;
-    private final MetricFamily<GaugeDataPoint> check;
-    private final MetricFamily<CounterDataPoint> checks;
+    private final MetricFamily<CounterDataPoint> clientRequests = registry.counters(
+            "etcd_server_client_requests_total", "Client requests by API version.", "type", "client_api_version");
+    private final MetricFamily<DistributionDataPoint> ranges = registry.histograms(
+            "etcd_server_range_duration_seconds", "Time to read a range.", HistogramBuckets.B3, "success");
+    private final DistributionDataPoint successfulRanges = ranges.with("true");
+    private final DistributionDataPoint hashes =
+            registry.histogram("etcd_mvcc_hash_duration_seconds", "Time to hash the store.", HistogramBuckets.B7);
+    private final DistributionDataPoint hashesUpToRevision = registry.histogram(
+            "etcd_mvcc_hash_rev_duration_seconds", "Time to hash up to a revision.", HistogramBuckets.B7);
+    private final CounterDataPoint healthSuccess =
+            registry.counter("etcd_server_health_success", "Successful /health checks.");
+    private final CounterDataPoint healthFailures =
+            registry.counter("etcd_server_health_failures", "Failed /health checks.");
+    private final MetricFamily<DistributionDataPoint> requests = registry.histograms(
+            "etcd_server_request_duration_seconds",
+            "Latency of requests, by type.",
+            HistogramBuckets.B1,
+            "type",
+            "success");
+    private final MetricFamily<GaugeDataPoint> check =
+            registry.gauges("etcd_server_healthcheck", "Whether the last health check succeeded.", "type", "name");
+    private final MetricFamily<CounterDataPoint> checks =
+            registry.counters("etcd_server_healthchecks_total", "Health checks, by result.", "type", "name", "status");
     private final @Nullable Tracing tracing;
     private final Map<Limit, CounterDataPoint> limits = new EnumMap<>(Limit.class);
     private final Map<Priority, DistributionDataPoint> queueTimes = new EnumMap<>(Priority.class);
@@ -70,46 +93,15 @@ final class ApiMeters implements ApiMetrics {
 
     /** @param tracing null if tracing is disabled */
     ApiMeters(MetricRegistry registry, MemberMeters member, Observability settings, @Nullable Tracing tracing) {
+        super(registry);
         this.member = member;
         this.tracing = tracing;
         this.slowUnary = settings.slowUnaryRequest();
-        this.registry = registry;
-        started = registry.counters("grpc_server_started_total", "RPCs started.", METHOD);
-        handled = registry.counters(
-                "grpc_server_handled_total",
-                "RPCs completed, by status code.",
-                "grpc_type",
-                "grpc_service",
-                "grpc_method",
-                "grpc_code");
-        messagesReceived =
-                registry.counters("grpc_server_msg_received_total", "gRPC messages received from clients.", METHOD);
-        messagesSent = registry.counters("grpc_server_msg_sent_total", "gRPC messages sent to clients.", METHOD);
+
         handlingTimes = settings.extensiveMetrics()
                 ? registry.histograms(
                         "grpc_server_handling_seconds", "Latency of RPCs.", HistogramBuckets.HANDLING, METHOD)
                 : null;
-        bytesReceived = registry.counter(
-                "etcd_network_client_grpc_received_bytes_total", "Bytes received from gRPC and JSON clients.");
-        bytesSent =
-                registry.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes sent to gRPC and JSON clients.");
-        clientRequests = registry.counters(
-                "etcd_server_client_requests_total", "Client requests by API version.", "type", "client_api_version");
-        ranges = registry.histograms(
-                "etcd_server_range_duration_seconds", "Time to read a range.", HistogramBuckets.B3, "success");
-        hashes = registry.histogram("etcd_mvcc_hash_duration_seconds", "Time to hash the store.", HistogramBuckets.B7);
-        hashesUpToRevision = registry.histogram(
-                "etcd_mvcc_hash_rev_duration_seconds", "Time to hash up to a revision.", HistogramBuckets.B7);
-        successfulRanges = ranges.with("true");
-        requests = registry.histograms(
-                "etcd_server_request_duration_seconds",
-                "Latency of requests, by type.",
-                HistogramBuckets.B1,
-                "type",
-                "success");
-        healthSuccess = registry.counter("etcd_server_health_success", "Successful /health checks.");
-        healthFailures = registry.counter("etcd_server_health_failures", "Failed /health checks.");
-        check = registry.gauges("etcd_server_healthcheck", "Whether the last health check succeeded.", "type", "name");
         var limitsReached =
                 registry.counters("actd_client_limits_total", "Times that a client reached a limit.", "limit");
         for (var limit : Limit.values()) {
@@ -123,8 +115,6 @@ final class ApiMeters implements ApiMetrics {
             queueTimes.put(priority, waits.with(label(priority)));
             rejections.put(priority, rejected.with(label(priority)));
         }
-        checks = registry.counters(
-                "etcd_server_healthchecks_total", "Health checks, by result.", "type", "name", "status");
     }
 
     @Override

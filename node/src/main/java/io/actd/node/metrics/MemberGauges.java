@@ -6,9 +6,8 @@ import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.node.config.NodeConfig;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.OperationCounters;
+import io.actd.persistence.mvcc.OperationCounters.Count;
 import io.actd.protocol.ServerVersion;
-import java.util.function.ToLongFunction;
 
 /** The state of a running member, read at each scrape (spec operations.md §8.1, §8.2, §8.4). */
 record MemberGauges(MetricRegistry registry, MemberApi member) {
@@ -74,14 +73,14 @@ record MemberGauges(MetricRegistry registry, MemberApi member) {
     }
 
     private void registerStoreGauges() {
-        registerCounter("etcd_mvcc_range_total", "Ranges read.", OperationCounters::ranges);
-        registerCounter("etcd_mvcc_put_total", "Puts applied.", OperationCounters::puts);
-        registerCounter("etcd_mvcc_delete_total", "Deletions applied.", OperationCounters::deletes);
-        registerCounter("etcd_mvcc_txn_total", "Reads and writes of more than one operation.", OperationCounters::txns);
+        registerCounter("etcd_mvcc_range_total", "Ranges read.", Count.RANGES);
+        registerCounter("etcd_mvcc_put_total", "Puts applied.", Count.PUTS);
+        registerCounter("etcd_mvcc_delete_total", "Deletions applied.", Count.DELETES);
+        registerCounter("etcd_mvcc_txn_total", "Reads and writes of more than one operation.", Count.TXNS);
         registry.gauge(
                 "etcd_debugging_mvcc_total_put_size_in_bytes",
                 "Total size of the keys and values put.",
-                () -> store().operations().putBytes());
+                () -> store().operations().get(Count.PUT_BYTES));
         registry.gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the store on disk.", () -> member.state()
                 .maintenance()
                 .dbSizeBytes());
@@ -106,8 +105,8 @@ record MemberGauges(MetricRegistry registry, MemberApi member) {
                 HistogramBuckets.B1);
     }
 
-    private void registerCounter(String name, String help, ToLongFunction<OperationCounters> count) {
-        registry.counter(name, help, () -> count.applyAsLong(store().operations()));
+    private void registerCounter(String name, String help, Count count) {
+        registry.counter(name, help, () -> store().operations().get(count));
     }
 
     /** A snapshot replaces the store, so each scrape asks for it again. */

@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The metrics that a member's actors record (spec operations.md §8.1, §8.2, §8.4). */
-public final class MemberMeters implements MemberMetrics {
+public final class MemberMeters extends Meters implements MemberMetrics {
     /** The values of the {@code op} label that are exported from startup. */
     private static final List<String> OPS = List.of(
             "Put",
@@ -47,27 +47,57 @@ public final class MemberMeters implements MemberMetrics {
 
     private static final Duration SLOW_FSYNC = Duration.ofSeconds(1);
 
-    private final DistributionDataPoint walFsync;
-    private final DistributionDataPoint walWrite;
-    private final GaugeDataPoint walBytes;
-    private final DistributionDataPoint backendCommit;
-    private final MetricFamily<DistributionDataPoint> apply;
+    private final DistributionDataPoint walFsync =
+            registry.histogram("etcd_disk_wal_fsync_duration_seconds", "Latency of WAL fsyncs.", HistogramBuckets.B1);
+    private final DistributionDataPoint walWrite =
+            registry.histogram("etcd_disk_wal_write_duration_seconds", "Latency of WAL writes.", HistogramBuckets.B1);
+    private final GaugeDataPoint walBytes =
+            registry.gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the WAL.");
+    private final DistributionDataPoint backendCommit = registry.histogram(
+            "etcd_disk_backend_commit_duration_seconds", "Latency of backend commits.", HistogramBuckets.B1);
+    private final MetricFamily<DistributionDataPoint> apply = registry.histograms(
+            "etcd_server_apply_duration_seconds",
+            "Time to apply a command.",
+            HistogramBuckets.B3,
+            "version",
+            "op",
+            "success");
     private final Map<String, DistributionDataPoint> applied = new HashMap<>();
     private final Map<MemberCounter, CounterDataPoint> counters = new EnumMap<>(MemberCounter.class);
-    private final GaugeDataPoint watchers;
-    private final GaugeDataPoint slowWatchers;
-    private final GaugeDataPoint watchStreams;
-    private final DistributionDataPoint compactions;
-    private final DistributionDataPoint compactionBatches;
-    private final DistributionDataPoint indexCompactions;
-    private final GaugeDataPoint lastCompaction;
-    private final DistributionDataPoint defrags;
+    private final GaugeDataPoint watchers = registry.gauge("etcd_debugging_mvcc_watcher_total", "Active watchers.");
+    private final GaugeDataPoint slowWatchers =
+            registry.gauge("etcd_debugging_mvcc_slow_watcher_total", "Unsynced watchers.");
+    private final GaugeDataPoint watchStreams =
+            registry.gauge("etcd_debugging_mvcc_watch_stream_total", "Watch streams.");
+    private final DistributionDataPoint compactions = registry.histogram(
+            "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
+            "Time to delete the revisions of a compaction.",
+            HistogramBuckets.doubling(100, 14));
+    private final DistributionDataPoint compactionBatches = registry.histogram(
+            "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
+            "Time for which one batch of a compaction delays flushes.",
+            HistogramBuckets.doubling(1, 13));
+    private final DistributionDataPoint indexCompactions = registry.histogram(
+            "etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds",
+            "Time that a compaction spends on the key index.",
+            HistogramBuckets.doubling(0.5, 14));
+    private final GaugeDataPoint lastCompaction = registry.gauge(
+            "etcd_debugging_mvcc_db_compaction_last", "Unix time of the last compaction; 0 if none since the start.");
+    private final DistributionDataPoint defrags = registry.histogram(
+            "etcd_disk_backend_defrag_duration_seconds", "Time to defragment the store.", HistogramBuckets.B5);
     private final AtomicInteger runningDefrags = new AtomicInteger();
-    private final DistributionDataPoint leaseTtls;
-    private final GaugeDataPoint installing;
-    private final MetricFamily<DistributionDataPoint> roundTrips;
-    private final MetricFamily<CounterDataPoint> failedPromotions;
-    private final SnapshotMeters snapshots;
+    private final DistributionDataPoint leaseTtls = registry.histogram(
+            "etcd_debugging_lease_ttl_total", "TTLs of granted leases, in seconds.", HistogramBuckets.doubling(1, 24));
+    private final GaugeDataPoint installing =
+            registry.gauge("etcd_server_snapshot_apply_in_progress_total", "1 while a snapshot is installed.");
+    private final MetricFamily<DistributionDataPoint> roundTrips = registry.histograms(
+            "etcd_network_peer_round_trip_time_seconds",
+            "Round-trip time of heartbeats, measured by the leader.",
+            HistogramBuckets.B2,
+            "To");
+    private final MetricFamily<CounterDataPoint> failedPromotions =
+            registry.counters("etcd_server_learner_promote_failures", "Failed learner promotions.", "Reason");
+    private final SnapshotMeters snapshots = new SnapshotMeters(registry);
     private final Duration slowApply;
     private final @Nullable Tracing tracing;
 
@@ -79,62 +109,16 @@ public final class MemberMeters implements MemberMetrics {
      * @param tracing null if tracing is disabled
      */
     MemberMeters(MetricRegistry registry, Duration slowApply, @Nullable Tracing tracing) {
+        super(registry);
         this.tracing = tracing;
         this.slowApply = slowApply;
         for (var counter : MemberCounter.values())
             counters.put(counter, registry.counter(counter.metric, counter.help));
-        walFsync = registry.histogram(
-                "etcd_disk_wal_fsync_duration_seconds", "Latency of WAL fsyncs.", HistogramBuckets.B1);
-        walWrite = registry.histogram(
-                "etcd_disk_wal_write_duration_seconds", "Latency of WAL writes.", HistogramBuckets.B1);
-        walBytes = registry.gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the WAL.");
-        backendCommit = registry.histogram(
-                "etcd_disk_backend_commit_duration_seconds", "Latency of backend commits.", HistogramBuckets.B1);
-        apply = registry.histograms(
-                "etcd_server_apply_duration_seconds",
-                "Time to apply a command.",
-                HistogramBuckets.B3,
-                "version",
-                "op",
-                "success");
         for (var op : OPS) applied.put(op, apply.with("v3", op, "true"));
-        watchers = registry.gauge("etcd_debugging_mvcc_watcher_total", "Active watchers.");
-        slowWatchers = registry.gauge("etcd_debugging_mvcc_slow_watcher_total", "Unsynced watchers.");
-        watchStreams = registry.gauge("etcd_debugging_mvcc_watch_stream_total", "Watch streams.");
-        compactions = registry.histogram(
-                "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
-                "Time to delete the revisions of a compaction.",
-                HistogramBuckets.doubling(100, 14));
-        compactionBatches = registry.histogram(
-                "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
-                "Time for which one batch of a compaction delays flushes.",
-                HistogramBuckets.doubling(1, 13));
-        indexCompactions = registry.histogram(
-                "etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds",
-                "Time that a compaction spends on the key index.",
-                HistogramBuckets.doubling(0.5, 14));
-        lastCompaction = registry.gauge(
-                "etcd_debugging_mvcc_db_compaction_last",
-                "Unix time of the last compaction; 0 if none since the start.");
         registry.gauge(
                 "etcd_disk_defrag_inflight",
                 "1 while the store is defragmented.",
                 () -> Math.min(1, runningDefrags.get()));
-        defrags = registry.histogram(
-                "etcd_disk_backend_defrag_duration_seconds", "Time to defragment the store.", HistogramBuckets.B5);
-        leaseTtls = registry.histogram(
-                "etcd_debugging_lease_ttl_total",
-                "TTLs of granted leases, in seconds.",
-                HistogramBuckets.doubling(1, 24));
-        installing = registry.gauge("etcd_server_snapshot_apply_in_progress_total", "1 while a snapshot is installed.");
-        roundTrips = registry.histograms(
-                "etcd_network_peer_round_trip_time_seconds",
-                "Round-trip time of heartbeats, measured by the leader.",
-                HistogramBuckets.B2,
-                "To");
-        failedPromotions =
-                registry.counters("etcd_server_learner_promote_failures", "Failed learner promotions.", "Reason");
-        snapshots = new SnapshotMeters(registry);
     }
 
     /** Returns for how long the current sync of the WAL has been running; 0 if there is none. */

@@ -11,24 +11,22 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The metrics of the peer network (spec operations.md §8.3). */
-final class PeerMeters implements PeerMetrics {
+final class PeerMeters extends Meters implements PeerMetrics {
 
-    private final MetricFamily<CounterDataPoint> sentBytes;
-    private final MetricFamily<CounterDataPoint> sentFailures;
-    private final MetricFamily<CounterDataPoint> receivedBytes;
-    private final MetricFamily<CounterDataPoint> receivedFailures;
-    private final MetricFamily<GaugeDataPoint> reachable;
+    private final MetricFamily<CounterDataPoint> sentBytes =
+            registry.counters("etcd_network_peer_sent_bytes_total", "Bytes sent to a peer.", "To");
+    private final MetricFamily<CounterDataPoint> sentFailures = registry.counters(
+            "etcd_network_peer_sent_failures_total", "Messages that could not be sent to a peer.", "To");
+    private final MetricFamily<CounterDataPoint> receivedBytes =
+            registry.counters("etcd_network_peer_received_bytes_total", "Bytes received from a peer.", "From");
+    private final MetricFamily<CounterDataPoint> receivedFailures = registry.counters(
+            "etcd_network_peer_received_failures_total", "Messages from a peer that were dropped.", "From");
+    private final MetricFamily<GaugeDataPoint> reachable =
+            registry.gauges("actd_cluster_peer_reachable", "1 if Pekko Cluster reaches this peer.", "To");
     private final Map<Long, String> labels = new ConcurrentHashMap<>();
 
     PeerMeters(MetricRegistry registry) {
-        sentBytes = registry.counters("etcd_network_peer_sent_bytes_total", "Bytes sent to a peer.", "To");
-        sentFailures = registry.counters(
-                "etcd_network_peer_sent_failures_total", "Messages that could not be sent to a peer.", "To");
-        receivedBytes =
-                registry.counters("etcd_network_peer_received_bytes_total", "Bytes received from a peer.", "From");
-        receivedFailures = registry.counters(
-                "etcd_network_peer_received_failures_total", "Messages from a peer that were dropped.", "From");
-        reachable = registry.gauges("actd_cluster_peer_reachable", "1 if Pekko Cluster reaches this peer.", "To");
+        super(registry);
     }
 
     @Override

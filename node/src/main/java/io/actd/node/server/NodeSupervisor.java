@@ -7,6 +7,7 @@ import io.actd.actors.bootstrap.StartMode;
 import io.actd.actors.bootstrap.StartRejectedException;
 import io.actd.actors.member.MemberRemovedException;
 import io.actd.actors.member.MemberReplacedException;
+import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.actors.supervision.ActorFailedException;
 import io.actd.actors.supervision.Supervision;
 import io.actd.extensions.Url;
@@ -28,7 +29,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Signal;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -90,14 +90,10 @@ public final class NodeSupervisor {
         var system = parent.getSystem();
         Behavior<Command> run =
                 Behaviors.setup(context -> Behaviors.withTimers(timers -> new Run(context, timers, events)));
-        var reopening = Behaviors.supervise(run)
-                .onFailure(
-                        ReopenException.class,
-                        Supervision.strategy(system, "reopen").withLoggingEnabled(false));
-        var rejoining = Behaviors.supervise(reopening)
-                .onFailure(
-                        RejoinException.class,
-                        Supervision.strategy(system, "rejoin").withLoggingEnabled(false));
+        var reopen = Supervision.strategy(system, "reopen").withLoggingEnabled(false);
+        var rejoin = Supervision.strategy(system, "rejoin").withLoggingEnabled(false);
+        var reopening = Behaviors.supervise(run).onFailure(ReopenException.class, reopen);
+        var rejoining = Behaviors.supervise(reopening).onFailure(RejoinException.class, rejoin);
         var child = parent.spawn(rejoining, "node", DispatcherSelector.blocking());
         parent.watch(child);
         return child;
@@ -108,8 +104,7 @@ public final class NodeSupervisor {
         return serving;
     }
 
-    private final class Run extends AbstractMatchingBehavior<Command> {
-        private final TimerScheduler<Command> timers;
+    private final class Run extends AbstractTimerBehavior<Command> {
         private final ActorRef<Event> events;
         private final StartMode mode = nextMode;
         private final Future<?> launch;
@@ -123,8 +118,7 @@ public final class NodeSupervisor {
         private @Nullable NodeInstance launched;
 
         Run(ActorContext<Command> context, TimerScheduler<Command> timers, ActorRef<Event> events) {
-            super(context);
-            this.timers = timers;
+            super(context, timers);
             this.events = events;
             nextMode = new StartMode.First();
             serving = serving.isDone() ? new CompletableFuture<>() : serving;

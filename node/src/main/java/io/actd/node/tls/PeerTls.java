@@ -4,7 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.net.InetAddresses;
 import io.actd.actors.peer.PeerSecret;
 import io.actd.actors.peer.TlsProvider;
-import java.io.UncheckedIOException;
+import io.actd.persistence.environment.UncheckedIo;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -56,7 +56,7 @@ public final class PeerTls implements TlsProvider {
     public SSLEngine arteryServer() {
         return secret.isRequired()
                 ? secretTls.get().engine(false)
-                : uncheckedContext().server();
+                : UncheckedIo.get(PeerTls.this::context).server();
     }
 
     private synchronized TlsContext context() throws SSLException {
@@ -169,7 +169,7 @@ public final class PeerTls implements TlsProvider {
             @Override
             public SSLEngine createClientSSLEngine(String hostname, int port) {
                 if (secret.isRequired()) return secretTls.get().engine(true);
-                return uncheckedContext().client(hostname.replaceFirst("\\.$", ""), port);
+                return UncheckedIo.get(PeerTls.this::context).client(hostname.replaceFirst("\\.$", ""), port);
             }
 
             @Override
@@ -182,13 +182,5 @@ public final class PeerTls implements TlsProvider {
                 return Option.empty();
             }
         };
-    }
-
-    private TlsContext uncheckedContext() {
-        try {
-            return context();
-        } catch (SSLException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

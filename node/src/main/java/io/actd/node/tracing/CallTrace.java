@@ -38,7 +38,7 @@ final class CallTrace implements Trace {
     public void onProposed(long id) {
         requestId = id;
         proposedNanos = System.nanoTime();
-        tracing.track(id, this);
+        tracing.inFlight.put(id, this);
     }
 
     void applied(long persistedAt, long committedAt, long now) {
@@ -57,7 +57,7 @@ final class CallTrace implements Trace {
             at = recordStage("applied", at, appliedNanos);
             recordStage("responded", at, now);
         } else if (requestId != 0) {
-            tracing.untrack(requestId);
+            tracing.inFlight.remove(requestId);
         }
         span.setAttribute("rpc.system", "grpc");
         span.setAttribute("rpc.grpc.status_code", code);
@@ -68,7 +68,7 @@ final class CallTrace implements Trace {
     /** Records a child span and returns its end time. */
     private long recordStage(String name, long fromNanos, long toNanos) {
         long end = Math.max(fromNanos, toNanos);
-        tracing.tracer()
+        tracing.tracer
                 .spanBuilder(name)
                 .setParent(context)
                 .setStartTimestamp(instant(fromNanos))

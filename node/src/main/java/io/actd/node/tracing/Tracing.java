@@ -38,11 +38,11 @@ public final class Tracing implements AutoCloseable {
     };
 
     private final SdkTracerProvider provider;
-    private final Tracer tracer;
+    final Tracer tracer;
     private final IndexTimestamps persisted = new IndexTimestamps();
     private final IndexTimestamps committed = new IndexTimestamps();
     /** The traced calls whose commands are in flight, by request ID. */
-    private final Map<Long, CallTrace> inFlight = new ConcurrentHashMap<>();
+    final Map<Long, CallTrace> inFlight = new ConcurrentHashMap<>();
 
     /** Starts the exporter. The collector need not be reachable. */
     public Tracing(Flags flags) {
@@ -79,18 +79,6 @@ public final class Tracing implements AutoCloseable {
                 .setStartTimestamp(start)
                 .startSpan();
         return span.isRecording() ? new CallTrace(this, span, context.with(span), start) : null;
-    }
-
-    Tracer tracer() {
-        return tracer;
-    }
-
-    void track(long requestId, CallTrace call) {
-        inFlight.put(requestId, call);
-    }
-
-    void untrack(long requestId) {
-        inFlight.remove(requestId);
     }
 
     /** As {@link io.actd.actors.api.MemberMetrics#persisted}. */

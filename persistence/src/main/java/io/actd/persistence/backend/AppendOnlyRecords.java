@@ -1,7 +1,6 @@
 package io.actd.persistence.backend;
 
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +71,7 @@ final class AppendOnlyRecords {
         return low;
     }
 
-    private static final class ArrayCursor implements Backend.Cursor {
+    private static final class ArrayCursor extends AbstractCursor {
         private final byte[][] records;
         private final int end;
         private int next;
@@ -86,26 +85,15 @@ final class AppendOnlyRecords {
         @Override
         public boolean next() {
             if (next >= end) return false;
+            key = records[2 * next];
+            value = records[2 * next + 1];
             next++;
             return true;
         }
 
         @Override
-        public void seek(byte[] key) {
-            next = Math.max(next, lowerBound(records, end, key));
+        public void seek(byte[] target) {
+            next = Math.max(next, lowerBound(records, end, target));
         }
-
-        @Override
-        public byte[] key() {
-            return Objects.requireNonNull(records[2 * next - 2]);
-        }
-
-        @Override
-        public byte[] value() {
-            return Objects.requireNonNull(records[2 * next - 1]);
-        }
-
-        @Override
-        public void close() {}
     }
 }

@@ -157,7 +157,7 @@ public final class BlobBackend implements Backend {
 
     @Override
     public View view() {
-        return owning(files.newReader(), reader -> new BlobView(database.view(), reader));
+        return owning(files.newReader(), reader -> new BlobView(this, database.view(), reader));
     }
 
     private static <T> T owning(BlobFiles.Reader reader, Function<BlobFiles.Reader, T> open) {
@@ -264,18 +264,11 @@ public final class BlobBackend implements Backend {
         }
     }
 
-    private final class BlobView implements View {
-        private final View pointers;
-        private final BlobFiles.Reader reader;
-
-        BlobView(View pointers, BlobFiles.Reader reader) {
-            this.pointers = pointers;
-            this.reader = reader;
-        }
+    private record BlobView(BlobBackend backend, View pointers, BlobFiles.Reader reader) implements View {
 
         @Override
         public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
-            return owning(reader.copy(), own -> new BlobCursor(pointers.scan(bucket, from, to), own));
+            return owning(reader.copy(), own -> backend.new BlobCursor(pointers.scan(bucket, from, to), own));
         }
 
         @Override

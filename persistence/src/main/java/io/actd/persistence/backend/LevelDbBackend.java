@@ -3,6 +3,7 @@ package io.actd.persistence.backend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.environment.UncheckedIo;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -415,11 +415,7 @@ public final class LevelDbBackend implements Backend {
     @Override
     public void close() {
         if (!guard.close(closeTimeout)) return;
-        try {
-            db.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        UncheckedIo.run(db::close);
     }
 
     /** Opens a cursor or a view, which keeps the database open until it is {@linkplain #release released}. */
@@ -439,24 +435,16 @@ public final class LevelDbBackend implements Backend {
 
     private void release(Closeable resource) {
         try {
-            resource.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            UncheckedIo.run(resource::close);
         } finally {
             guard.exit();
         }
     }
 
-    private interface NativeCall {
-        void run() throws IOException;
-    }
-
-    private void guarded(NativeCall call) {
+    private void guarded(UncheckedIo.Action call) {
         guard.enter();
         try {
-            call.run();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            UncheckedIo.run(call);
         } catch (DBException e) {
             throw wrapFailure(e);
         } finally {
@@ -502,12 +490,10 @@ public final class LevelDbBackend implements Backend {
         }
     }
 
-    private final class PrefixCursor implements Cursor {
+    private final class PrefixCursor extends AbstractCursor {
         private final DBIterator iterator;
         private final Bucket bucket;
         private final byte[] end;
-        private byte @Nullable [] key;
-        private byte @Nullable [] value;
         // Scattered reads seek again after each record, so the iterator does not step past the first one until it must.
         private boolean afterSeek;
         private boolean peeked;
@@ -553,16 +539,6 @@ public final class LevelDbBackend implements Backend {
             } catch (RuntimeException e) {
                 throw wrapFailure(e);
             }
-        }
-
-        @Override
-        public byte[] key() {
-            return Objects.requireNonNull(key, "no current record");
-        }
-
-        @Override
-        public byte[] value() {
-            return Objects.requireNonNull(value, "no current record");
         }
 
         @Override

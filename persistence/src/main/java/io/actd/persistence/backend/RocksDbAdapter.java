@@ -22,21 +22,11 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WALRecoveryMode;
 
 /** Adapts RocksDB to LevelDB's Java API. Native resources live until their wrappers are closed. */
-final class RocksDbAdapter implements DB {
+record RocksDbAdapter(RocksDB db, org.rocksdb.Options options, LRUCache cache) implements DB {
     /** This and the next limit apply to RocksDB's info logs. */
     private static final int LOG_FILES = 2;
 
     private static final long LOG_BYTES = 1 << 20;
-
-    private final RocksDB db;
-    private final org.rocksdb.Options options;
-    private final LRUCache cache;
-
-    private RocksDbAdapter(RocksDB db, org.rocksdb.Options options, LRUCache cache) {
-        this.db = db;
-        this.options = options;
-        this.cache = cache;
-    }
 
     /**
      * Opens or creates a database.
@@ -82,7 +72,7 @@ final class RocksDbAdapter implements DB {
         return new DBException(status == null ? e.getMessage() : status.getCodeString() + ": " + e.getMessage(), e);
     }
 
-    private static org.rocksdb.ReadOptions options(ReadOptions requested) {
+    private static org.rocksdb.ReadOptions readOptions(ReadOptions requested) {
         var options = new org.rocksdb.ReadOptions()
                 .setVerifyChecksums(requested.verifyChecksums())
                 .setFillCache(requested.fillCache());
@@ -98,7 +88,7 @@ final class RocksDbAdapter implements DB {
 
     @Override
     public byte @Nullable [] get(byte[] key, ReadOptions requested) {
-        try (var read = options(requested)) {
+        try (var read = readOptions(requested)) {
             return db.get(read, key);
         } catch (RocksDBException e) {
             throw wrapFailure(e);
@@ -112,7 +102,7 @@ final class RocksDbAdapter implements DB {
 
     @Override
     public DBIterator iterator(ReadOptions requested) {
-        return new IteratorAdapter(options(requested));
+        return new IteratorAdapter(readOptions(requested));
     }
 
     @Override
@@ -156,7 +146,7 @@ final class RocksDbAdapter implements DB {
 
     @Override
     public Snapshot getSnapshot() {
-        return new SnapshotAdapter(db.getSnapshot());
+        return new SnapshotAdapter(db, db.getSnapshot());
     }
 
     @Override
@@ -216,12 +206,7 @@ final class RocksDbAdapter implements DB {
         }
     }
 
-    private final class SnapshotAdapter implements Snapshot {
-        private final org.rocksdb.Snapshot snapshot;
-
-        private SnapshotAdapter(org.rocksdb.Snapshot snapshot) {
-            this.snapshot = snapshot;
-        }
+    private record SnapshotAdapter(RocksDB db, org.rocksdb.Snapshot snapshot) implements Snapshot {
 
         @Override
         public void close() {
@@ -240,7 +225,8 @@ final class RocksDbAdapter implements DB {
             this.iterator = db.newIterator(read);
         }
 
-        private boolean isValid() {
+        @Override
+        public boolean hasNext() {
             if (iterator.isValid()) return true;
             call(() -> iterator.status()); // throws if the iterator stopped at a corrupt file instead of the end
             return false;
@@ -262,11 +248,6 @@ final class RocksDbAdapter implements DB {
         }
 
         @Override
-        public boolean hasNext() {
-            return isValid();
-        }
-
-        @Override
         public Map.Entry<byte[], byte[]> next() {
             var record = peekNext();
             iterator.next();
@@ -275,7 +256,7 @@ final class RocksDbAdapter implements DB {
 
         @Override
         public Map.Entry<byte[], byte[]> peekNext() {
-            if (!isValid()) throw new NoSuchElementException();
+            if (!hasNext()) throw new NoSuchElementException();
             return Map.entry(iterator.key(), iterator.value());
         }
 

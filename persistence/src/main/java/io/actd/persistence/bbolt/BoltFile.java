@@ -173,7 +173,7 @@ public final class BoltFile implements Closeable {
         }
         if (++level > MAX_DEPTH) throw new CorruptBoltFileException(id, "the tree is too deep");
         byte[] before = null;
-        for (int i = 0; i < page.count(); i++) {
+        for (int i = 0; i < page.count; i++) {
             var key = page.key(i);
             // A branch's first key may be smaller than the key in its parent, because searches never compare it.
             boolean ordered = (before == null || Arrays.compareUnsigned(before, key) < 0)
@@ -181,7 +181,7 @@ public final class BoltFile implements Closeable {
                     && (to == null || Arrays.compareUnsigned(key, to) < 0);
             if (!ordered) throw outOfOrder(id, i);
             long child = page.child(i);
-            var next = i + 1 < page.count() ? page.key(i + 1) : to;
+            var next = i + 1 < page.count ? page.key(i + 1) : to;
             read(page(child, id), child, i == 0 ? from : key, next, records);
             before = key;
         }
@@ -192,7 +192,7 @@ public final class BoltFile implements Closeable {
             Page page, long id, byte @Nullable [] from, byte @Nullable [] to, RecordConsumer records)
             throws IOException {
         var before = from;
-        for (int i = 0; i < page.count(); i++) {
+        for (int i = 0; i < page.count; i++) {
             var key = page.key(i);
             boolean ordered = before == null || Arrays.compareUnsigned(before, key) < (i == 0 ? 1 : 0);
             if (!ordered || (to != null && Arrays.compareUnsigned(key, to) >= 0)) throw outOfOrder(id, i);

@@ -16,7 +16,7 @@ final class Page {
     private final long id;
     private final ByteBuffer bytes;
     private final boolean leaf;
-    private final int count;
+    final int count;
 
     /**
      * Wraps the bytes of a page.
@@ -41,10 +41,6 @@ final class Page {
 
     boolean isLeaf() {
         return leaf;
-    }
-
-    int count() {
-        return count;
     }
 
     private int element(int i) {

@@ -1,7 +1,5 @@
 package io.actd.persistence.environment;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
 /** One measurement of the free space of a disk, with the reserve that a member keeps free there. */
@@ -22,11 +20,9 @@ public record DiskSpace(Path directory, long usableBytes, long reserveBytes) {
         long reserve = configuredBytes == DEFAULT_RESERVE_BYTES
                 ? Math.min(configuredBytes, disk.totalBytes(directory) / 4)
                 : configuredBytes;
-        try {
-            return new DiskSpace(directory, disk.usableBytes(directory), Math.max(reserve, MIN_RESERVE_BYTES));
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot determine the free space in " + directory, e);
-        }
+        long free =
+                UncheckedIo.get("cannot determine the free space in " + directory, () -> disk.usableBytes(directory));
+        return new DiskSpace(directory, free, Math.max(reserve, MIN_RESERVE_BYTES));
     }
 
     /** Returns the free space above the reserve, which is negative if the reserve is in use. */

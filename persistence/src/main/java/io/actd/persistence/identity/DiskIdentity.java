@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.UncheckedIo;
 import io.actd.persistence.wal.Wal;
 import io.actd.raft.LogRollbackException;
 import java.io.UncheckedIOException;
@@ -66,11 +67,7 @@ public record DiskIdentity(
         }
 
         String toJson() {
-            try {
-                return JSON.writer(LAYOUT).writeValueAsString(this);
-            } catch (JsonProcessingException e) {
-                throw new UncheckedIOException(e);
-            }
+            return UncheckedIo.get(() -> JSON.writer(LAYOUT).writeValueAsString(this));
         }
     }
 

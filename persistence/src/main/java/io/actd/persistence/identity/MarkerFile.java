@@ -3,6 +3,7 @@ package io.actd.persistence.identity;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.UncheckedIo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -65,13 +66,11 @@ public enum MarkerFile {
         var file = file(dataDir);
         if (!disk.exists(file)) return Optional.empty();
         var text = TextFiles.read(disk, file);
-        try {
+        return UncheckedIo.get(file + " is corrupt", () -> {
             var members = JSON.readValue(text, Members.class);
             if (members == null) throw new IOException("null instead of an object");
             return Optional.of(members);
-        } catch (IOException e) {
-            throw new UncheckedIOException(file + " is corrupt", e);
-        }
+        });
     }
 
     /** Writes this marker atomically and durably. */
@@ -83,11 +82,9 @@ public enum MarkerFile {
     public void delete(Environment environment, Path dataDir) {
         var file = file(dataDir);
         if (!environment.disk().exists(file)) return;
-        try {
+        UncheckedIo.run("cannot delete " + file, () -> {
             environment.disk().delete(file);
             environment.disk().syncDirectory(file.resolveSibling("."));
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + file, e);
-        }
+        });
     }
 }

@@ -2,8 +2,7 @@ package io.actd.persistence.identity;
 
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.actd.persistence.environment.UncheckedIo;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -13,17 +12,13 @@ final class TextFiles {
     private TextFiles() {}
 
     static String read(Disk disk, Path path) {
-        try {
-            return new String(disk.readAll(path), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + path, e);
-        }
+        return UncheckedIo.get("cannot read " + path, () -> new String(disk.readAll(path), StandardCharsets.UTF_8));
     }
 
     /** Replaces a file atomically and durably. */
     static void replace(Environment environment, Path path, String text) {
         var temporary = path.resolveSibling(path.getFileName() + ".tmp");
-        try {
+        UncheckedIo.run("cannot write " + path, () -> {
             environment.disk().createDirectories(path.resolveSibling("."));
             environment.disk().delete(temporary);
             try (var file = environment.disk().open(temporary)) {
@@ -34,8 +29,6 @@ final class TextFiles {
             environment.disk().rename(temporary, path);
             environment.failpoints().hit("disk-identity-after-rename-before-dirsync");
             environment.disk().syncDirectory(path.resolveSibling("."));
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot write " + path, e);
-        }
+        });
     }
 }

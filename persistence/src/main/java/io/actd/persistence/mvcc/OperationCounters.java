@@ -1,47 +1,41 @@
 package io.actd.persistence.mvcc;
 
+import com.google.common.collect.Maps;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts reads and writes since the store was loaded, as etcd does (spec operations.md §8.2). Thread-safe. */
 public final class OperationCounters {
-    private final LongAdder ranges = new LongAdder();
-    private final LongAdder puts = new LongAdder();
-    private final LongAdder deletes = new LongAdder();
-    private final LongAdder txns = new LongAdder();
-    private final LongAdder putBytes = new LongAdder();
-
-    /** Returns the number of ranges read, including compares and previous key-values. */
-    public long ranges() {
-        return ranges.sum();
+    /** What is counted. */
+    public enum Count {
+        /** Ranges read, including compares and previous key-values. */
+        RANGES,
+        /** Puts, including those in txns. */
+        PUTS,
+        /** Delete operations, whether or not they deleted anything. */
+        DELETES,
+        /** Reads and writes that had more than one operation. */
+        TXNS,
+        /** The total size of the keys and values that were put. */
+        PUT_BYTES
     }
 
-    /** Returns the number of puts, including those in txns. */
-    public long puts() {
-        return puts.sum();
+    private final Map<Count, LongAdder> counts = Maps.toMap(EnumSet.allOf(Count.class), count -> new LongAdder());
+
+    /** Returns the current value of a count. */
+    public long get(Count count) {
+        return Objects.requireNonNull(counts.get(count)).sum();
     }
 
-    /** Returns the number of delete operations, whether or not they deleted anything. */
-    public long deletes() {
-        return deletes.sum();
-    }
-
-    /** Returns the number of reads and writes that had more than one operation. */
-    public long txns() {
-        return txns.sum();
-    }
-
-    /** Returns the total size of the keys and values that were put. */
-    public long putBytes() {
-        return putBytes.sum();
+    private void add(Count count, long amount) {
+        if (amount > 0) Objects.requireNonNull(counts.get(count)).add(amount);
     }
 
     /** Adds the counts of the store that this one replaces. */
     public void addAll(OperationCounters before) {
-        ranges.add(before.ranges());
-        puts.add(before.puts());
-        deletes.add(before.deletes());
-        txns.add(before.txns());
-        putBytes.add(before.putBytes());
+        for (var count : Count.values()) add(count, before.get(count));
     }
 
     /** Counts a read-only request with the given number of ranges. */
@@ -50,10 +44,10 @@ public final class OperationCounters {
     }
 
     void recordTxn(int rangesRead, int putsDone, int deletesDone, long bytesPut) {
-        if (rangesRead > 0) ranges.add(rangesRead);
-        if (putsDone > 0) puts.add(putsDone);
-        if (deletesDone > 0) deletes.add(deletesDone);
-        if (bytesPut > 0) putBytes.add(bytesPut);
-        if (rangesRead + putsDone + deletesDone > 1) txns.increment();
+        add(Count.RANGES, rangesRead);
+        add(Count.PUTS, putsDone);
+        add(Count.DELETES, deletesDone);
+        add(Count.PUT_BYTES, bytesPut);
+        if (rangesRead + putsDone + deletesDone > 1) add(Count.TXNS, 1);
     }
 }

@@ -11,7 +11,7 @@ final class FileWindow {
     private static final byte[] ZEROS = new byte[WINDOW_BYTES];
 
     private final Segment segment;
-    private final long size;
+    final long size;
     private byte[] window = new byte[WINDOW_BYTES];
     private long windowOffset;
     private int windowLength;
@@ -24,10 +24,6 @@ final class FileWindow {
     FileWindow(Segment segment, long size) {
         this.segment = segment;
         this.size = size;
-    }
-
-    long size() {
-        return size;
     }
 
     /** The bytes that {@link #load} has read; valid until it is called again. */

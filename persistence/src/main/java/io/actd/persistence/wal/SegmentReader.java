@@ -73,7 +73,7 @@ final class SegmentReader {
     }
 
     ReadResult next() throws IOException {
-        long left = file.size() - offset;
+        long left = file.size - offset;
         if (left == 0) return new ReadResult.End(offset);
         if (left < RecordFrame.WORD_BYTES) return tornOrCorrupt(true, "the file ends inside the length word");
         long word = offset == restoredWordAt ? restoredWord : wordAt(offset);
@@ -90,7 +90,7 @@ final class SegmentReader {
 
     /** Returns true if there are only zeros from this offset to the end of the file. */
     boolean isZeroFrom(long from) throws IOException {
-        return file.isZero(from, file.size());
+        return file.isZero(from, file.size);
     }
 
     private ReadResult record(int length, int padding) throws IOException {
@@ -177,10 +177,10 @@ final class SegmentReader {
      * none.
      */
     private int recordWithoutPadding(long start) throws IOException {
-        int front = (int) Math.min(RecordParser.MAX_HEADER_BYTES, file.size() - start);
+        int front = (int) Math.min(RecordParser.MAX_HEADER_BYTES, file.size - start);
         int at = file.load(start, front);
         int length = parser.lengthFromHeader(file.bytes(), at, front);
-        if (Integer.bitCount(length) != 1 || length % 8 != 0 || length > file.size() - start) return 0;
+        if (Integer.bitCount(length) != 1 || length % 8 != 0 || length > file.size - start) return 0;
         at = file.load(start, length);
         if (!parser.parse(file.bytes(), at, length, length) || parser.dataLength() < 0) return 0;
         int before = crc.value();
@@ -222,11 +222,11 @@ final class SegmentReader {
      * written, and its hard state follows its entries. So if an entry, a hard state and another entry follow, the gap was once durable.
      */
     void requireOnlyOneBatchFollows() throws IOException {
-        if (file.size() - offset < RecordFrame.WORD_BYTES) return;
+        if (file.size - offset < RecordFrame.WORD_BYTES) return;
         boolean entrySeen = false;
         boolean batchEnded = false;
         // The payloads of records are skipped, because a client's value may look like records.
-        for (long at = afterRecord(offset); at + RecordFrame.WORD_BYTES <= file.size(); ) {
+        for (long at = afterRecord(offset); at + RecordFrame.WORD_BYTES <= file.size; ) {
             int type = typeAt(at);
             if (batchEnded && type == RecordFrame.ENTRY)
                 throw corruption("a later batch follows at byte " + at + ", so this is not a torn write");
@@ -240,7 +240,7 @@ final class SegmentReader {
     private int typeAt(long position) throws IOException {
         long word = wordAt(position);
         long length = word & LENGTH_MASK;
-        if (length == 0 || !isWellFormed(word) || afterRecord(position) > file.size()) return 0;
+        if (length == 0 || !isWellFormed(word) || afterRecord(position) > file.size) return 0;
         int front = (int) Math.min(length, RecordParser.MAX_HEADER_BYTES);
         int at = file.load(position + RecordFrame.WORD_BYTES, front);
         return parser.parse(file.bytes(), at, front, length) ? parser.type() : 0;

@@ -112,9 +112,8 @@ public interface ClusterChange extends Procedure, RootOperation {
 
         @Override
         public CompletionStage<Message> execute(Call call) {
-            return ResponseCallback.ask(
-                    callback -> call.member().forwardLeadershipTransfer(request.getTargetId(), callback),
-                    Message.class);
+            var move = MoveLeaderRequest.newBuilder().setTargetID(request.getTargetId());
+            return ResponseCallback.ask(callback -> call.member().forward(move, callback), Message.class);
         }
     }
 

@@ -61,6 +61,7 @@ public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure
     }
 
     private CompletionStage<Message> renew(Call call) {
-        return ResponseCallback.ask(callback -> call.member().keepAlive(request.getID(), callback), Message.class);
+        var renewal = LeaseKeepAliveRequest.newBuilder().setID(request.getID());
+        return ResponseCallback.ask(callback -> call.member().forward(renewal, callback), Message.class);
     }
 }

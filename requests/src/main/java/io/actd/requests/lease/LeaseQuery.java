@@ -36,13 +36,13 @@ public interface LeaseQuery extends Procedure, UserOperation {
         @Override
         public CompletionStage<LeaseTimeToLiveResponse> execute(Call call) {
             var scheduler = call.processor().scheduler();
+            var query = LeaseTimeToLiveRequest.newBuilder().setID(request.getID());
             var ttl = scheduler
                     .leaseLookups()
                     .run(
                             call,
                             () -> ResponseCallback.ask(
-                                    callback -> call.member().timeToLive(request.getID(), callback),
-                                    LeaseTimeToLiveResponse.class));
+                                    callback -> call.member().forward(query, callback), LeaseTimeToLiveResponse.class));
             return ttl.thenCompose(lease -> !request.getKeys() || lease.getTTL() < 0
                     ? ttl
                     : scheduler.submit(call, Work.CHUNK, () -> withKeys(lease, call)));

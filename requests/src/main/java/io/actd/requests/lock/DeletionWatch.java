@@ -17,7 +17,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** A watch that waits until one of a few keys is deleted. */
 final class DeletionWatch implements WatchResponseSink {
     private final CompletableFuture<ActorRef<WatchStream.Command>> stream = new CompletableFuture<>();
-    private final CompletableFuture<Done> deletion = new CompletableFuture<>();
+    /** Completes when a key was or may have been deleted. The caller must then check which keys exist. */
+    final CompletableFuture<Done> deletion = new CompletableFuture<>();
+
     private final BooleanSupplier allExist;
 
     /**
@@ -36,11 +38,6 @@ final class DeletionWatch implements WatchResponseSink {
 
     private void tell(WatchStream.Command command) {
         stream.thenAccept(opened -> opened.tell(command));
-    }
-
-    /** Completes when a key was or may have been deleted. The caller must then check which keys exist. */
-    CompletableFuture<Done> deletion() {
-        return deletion;
     }
 
     void close() {

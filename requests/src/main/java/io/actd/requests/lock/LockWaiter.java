@@ -138,7 +138,7 @@ final class LockWaiter {
         if (!exists(entry.key(), entry.createRevision())) throw WaitQueues.failure(SESSION_EXPIRED);
         if (predecessor != null) {
             return watchPredecessor(entry, predecessor)
-                    .deletion()
+                    .deletion
                     .thenComposeAsync(deleted -> waitForPredecessor(entry, true), call.executor(Operation.Work.CHUNK));
         }
         return waited

@@ -30,7 +30,7 @@ final class KvChecks {
         boolean hasIgnoreFlags = false;
         for (var op : ops) {
             long revision = op.getRequestRange().getRevision();
-            EtcdError.FUTURE_REVISION.throwIf(revision > before.revision()); // spec TX-9
+            EtcdError.FUTURE_REVISION.throwIf(revision > before.revision); // spec TX-9
             EtcdError.COMPACTED.throwIf(
                     revision != 0 && revision < state.store().compactedRevision());
             if (!op.hasRequestPut()) continue;

@@ -57,12 +57,12 @@ public record ReadOnlyTxn(TxnRequest request) implements Query {
         var before = new TxnReadView(store);
         var path = TxnPath.choose(before, request);
         KvChecks.check(state, before, path.leaves(), PutOptions.getDefaultInstance());
-        store.reader().read(before.revision()).close(); // throws if a compaction may have hidden keys from the compares
+        store.reader().read(before.revision).close(); // throws if a compaction may have hidden keys from the compares
         List<@Nullable Read> reads = new ArrayList<>();
         var response =
-                path.execute(op -> KvWriter.range(op.getRequestRange(), ReadRevision.of(before.revision()), reads));
+                path.execute(op -> KvWriter.range(op.getRequestRange(), ReadRevision.of(before.revision), reads));
         store.operations().recordRead(before.reads() + reads.size());
         return Result.of(new DeferredResponse(
-                store, response.setHeader(state.header(before.revision())).build(), reads));
+                store, response.setHeader(state.header(before.revision)).build(), reads));
     }
 }

@@ -122,7 +122,7 @@ public record Txn(TxnRequest request, PutOptions options) implements Command {
     @Override
     public Effect evaluate(State state, Permissions caller) {
         var before = new TxnReadView(state.store());
-        var path = TxnPath.choose(before, withFinalKeys(before.revision() + 1));
+        var path = TxnPath.choose(before, withFinalKeys(before.revision + 1));
         var writes = KvChecks.check(state, before, path.leaves(), options);
         return Effect.writing(writes, () -> {
             var writer = new KvWriter(state, options);

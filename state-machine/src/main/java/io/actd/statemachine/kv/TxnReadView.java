@@ -16,17 +16,14 @@ final class TxnReadView {
     private static final long PAGE_BYTES = 128 << 10;
 
     private final MvccStore store;
-    private final long revision;
+    /** Store revision before the txn (spec R-8). */
+    final long revision;
+
     private int reads;
 
     TxnReadView(MvccStore store) {
         this.store = store;
         this.revision = store.revision();
-    }
-
-    /** Store revision before the txn (spec R-8). */
-    long revision() {
-        return revision;
     }
 
     /** The number of keys and ranges read so far. */

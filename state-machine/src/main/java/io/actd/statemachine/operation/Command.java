@@ -25,17 +25,13 @@ public interface Command extends Operation {
 
         /** Returns an effect that puts keys or grants a lease. */
         static Effect writing(Writes writes, Effect effect) {
-            return new Effect() {
+            record Writing(Writes writes, Effect effect) implements Effect {
                 @Override
                 public Result apply() {
                     return effect.apply();
                 }
-
-                @Override
-                public Writes writes() {
-                    return writes;
-                }
-            };
+            }
+            return new Writing(writes, effect);
         }
     }
 

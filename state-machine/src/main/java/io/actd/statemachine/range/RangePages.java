@@ -1,8 +1,8 @@
 package io.actd.statemachine.range;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.UncheckedIo;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.index.ReadRevision;
 import io.actd.persistence.mvcc.read.Encoding;
@@ -12,7 +12,6 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -215,12 +214,9 @@ public final class RangePages implements AutoCloseable {
         }
 
         public RangeResponse decode() {
-            try {
-                if (decoded == null)
-                    decoded = RangeResponse.parser().parseFrom(Objects.requireNonNull(bytes), 0, sizeBytes);
-            } catch (InvalidProtocolBufferException e) {
-                throw new UncheckedIOException(e);
-            }
+            if (decoded == null)
+                decoded = UncheckedIo.get(
+                        () -> RangeResponse.parser().parseFrom(Objects.requireNonNull(bytes), 0, sizeBytes));
             bytes = null;
             return decoded;
         }

@@ -9,6 +9,7 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.bbolt.BoltWriter;
+import io.actd.persistence.environment.UncheckedIo;
 import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.persistence.mvcc.space.StoreSpace;
 import io.actd.protocol.ServerVersion;
@@ -17,7 +18,6 @@ import io.actd.statemachine.OpenReaders;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.cluster.EtcdRecords;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -78,7 +78,9 @@ public final class BoltSnapshot implements OpenReaders.Reader {
 
     /** Starts a snapshot of the records that are flushed so far. It includes actd's own buckets, which etcd ignores. */
     public static BoltSnapshot of(StateMachine state) {
-        return of(state.maintenance().flushedViewWithBounds(), state.buckets());
+        return of(
+                state.maintenance().flushedViewWithBounds(),
+                NamedBucket.all(state.options().extensions()));
     }
 
     /** Starts a snapshot of etcd's buckets of a store that is not in use. It first reads the whole store to measure it. */
@@ -95,15 +97,11 @@ public final class BoltSnapshot implements OpenReaders.Reader {
     }
 
     private static BoltSnapshot of(StoreSpace.FlushedView store, List<NamedBucket> buckets) {
-        boolean started = false;
         try {
-            var image = new BoltSnapshot(store, buckets);
-            started = true;
-            return image;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } finally {
-            if (!started) store.view().close();
+            return UncheckedIo.get(() -> new BoltSnapshot(store, buckets));
+        } catch (Throwable e) {
+            store.view().close();
+            throw e;
         }
     }
 
@@ -180,11 +178,9 @@ public final class BoltSnapshot implements OpenReaders.Reader {
     public synchronized @Nullable Chunk next() {
         if (finished) return null;
         if (closed) throw new BackendClosedException(); // null would pass a truncated file off as complete
-        try {
+        UncheckedIo.run(() -> {
             while (unsent.size() + output.size() < CHUNK_BYTES && !written) writeMore();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        });
         unsent = unsent.concat(output.toByteString());
         output.reset();
         if (unsent.isEmpty()) {

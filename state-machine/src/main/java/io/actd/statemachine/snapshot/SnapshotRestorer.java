@@ -9,11 +9,11 @@ import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.UncheckedIo;
 import io.actd.persistence.mvcc.checkpoint.IndexCheckpoint;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.ConsistentIndex;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -142,11 +142,7 @@ public final class SnapshotRestorer implements AutoCloseable {
 
     private void inCheckpointDirectory(DirectoryAction action) {
         var target = backend.checkpointTarget();
-        try {
-            if (target != null) action.run(target.directory());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        if (target != null) UncheckedIo.run(() -> action.run(target.directory()));
     }
 
     private void compare(byte[] key, byte[] digest) {

@@ -155,7 +155,7 @@ public abstract class RequestFuzzTarget extends FuzzTarget {
         long index = state.appliedIndex() + 1;
         var entry = InternalRaftRequest.newBuilder().setUnixMillis(SampleState.MILLIS + 1000 * index);
         entry.getHeaderBuilder().setID(index).setUsername(user.user()).setAuthRevision(user.authRevision());
-        command.withLease(() -> index, state.minLeaseTtlSeconds()).encode(entry);
+        command.withLease(() -> index, state.options().minLeaseTtlSeconds()).encode(entry);
         state.prepare(entry, command, withId ? RequestId.parse(SampleState.MILLIS + "-a") : null);
         var before = contents(state);
         var result = SampleState.apply(state, Payload.of(entry.build().toByteArray()));

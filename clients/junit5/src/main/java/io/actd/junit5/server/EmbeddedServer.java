@@ -15,6 +15,7 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.Platform;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.extension.QuotaUsage;
 import io.actd.statemachine.lease.LeaseTable.LeaseInfo;
@@ -137,8 +138,8 @@ public final class EmbeddedServer {
     /** True unless the leader reports that the lease is gone or has at least a second left. */
     private static boolean isExpiring(MemberApi leader, long lease, long deadlineNanos) {
         var stopping = new CompletableFuture<Boolean>();
-        leader.timeToLive(
-                lease,
+        leader.forward(
+                LeaseTimeToLiveRequest.newBuilder().setID(lease),
                 outcome -> stopping.complete(!(outcome instanceof Outcome.Success success
                                 && success.response() instanceof LeaseTimeToLiveResponse left)
                         || left.getTTL() == 0));

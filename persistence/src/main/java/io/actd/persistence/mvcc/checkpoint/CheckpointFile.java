@@ -5,6 +5,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import io.actd.persistence.backend.Checksum;
 import io.actd.persistence.environment.Disk.DiskFile;
+import io.actd.persistence.environment.UncheckedIo;
 import io.actd.persistence.mvcc.revision.KeyChange;
 import io.actd.persistence.mvcc.revision.WriteListener;
 import java.io.ByteArrayOutputStream;
@@ -84,14 +85,12 @@ final class CheckpointFile implements AutoCloseable {
             @Override
             protected @Nullable ByteBuffer computeNext() {
                 if (at == segment.trailerStart) return endOfData();
-                try {
+                return UncheckedIo.get(() -> {
                     var frame = read(at);
                     if (frame == null) throw new IOException("it has changed at byte " + at);
                     at += HEADER_BYTES + frame.limit();
                     return frame.position(PREFIX_BYTES);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
+                });
             }
         };
     }

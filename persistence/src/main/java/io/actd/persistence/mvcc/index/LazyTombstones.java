@@ -1,5 +1,6 @@
 package io.actd.persistence.mvcc.index;
 
+import io.actd.persistence.backend.AbstractCursor;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
@@ -9,7 +10,6 @@ import io.actd.persistence.mvcc.revision.RevisionKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,12 +80,10 @@ public final class LazyTombstones implements LazyRecords {
         return low;
     }
 
-    private final class Cursor implements Backend.Cursor {
+    private final class Cursor extends AbstractCursor {
         private final int end;
         private int next;
         private KeySlice.@Nullable Cursor keys;
-        private byte @Nullable [] key;
-        private byte @Nullable [] value;
 
         Cursor(int first, int end) {
             this.next = first;
@@ -123,18 +121,5 @@ public final class LazyTombstones implements LazyRecords {
             next = position;
             keys = null;
         }
-
-        @Override
-        public byte[] key() {
-            return Objects.requireNonNull(key, "no current record");
-        }
-
-        @Override
-        public byte[] value() {
-            return Objects.requireNonNull(value, "no current record");
-        }
-
-        @Override
-        public void close() {}
     }
 }

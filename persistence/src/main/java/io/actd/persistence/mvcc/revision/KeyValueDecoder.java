@@ -2,11 +2,10 @@ package io.actd.persistence.mvcc.revision;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import io.actd.persistence.environment.UncheckedIo;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
-import java.io.UncheckedIOException;
 
 /**
  * Decodes the values of revision records (spec FM-65). A value that is not a {@code KeyValue} means that the store is
@@ -18,13 +17,9 @@ public final class KeyValueDecoder {
 
     /** Decodes a key-value, which aliases the record's array instead of copying it. */
     public static KeyValue parse(byte[] record) {
-        try {
-            var input = UnsafeByteOperations.unsafeWrap(record).newCodedInput();
-            input.enableAliasing(true);
-            return KeyValue.parser().parseFrom(input);
-        } catch (InvalidProtocolBufferException e) {
-            throw new UncheckedIOException(e);
-        }
+        var input = UnsafeByteOperations.unsafeWrap(record).newCodedInput();
+        input.enableAliasing(true);
+        return UncheckedIo.get(() -> KeyValue.parser().parseFrom(input));
     }
 
     /** Decodes a record of bucket {@code key} without its value. */

@@ -24,6 +24,8 @@ final class MessageText {
                     case PeerMessage.Query query -> 110;
                     case PeerMessage.QueryResponse response ->
                         mix(111, response.body() instanceof StatusResponse status ? status.getAppliedIndex() : 0, 0);
+                    case PeerMessage.HashResponse response ->
+                        mix(108, response.body().getRevision(), response.body().getHash());
                     case PeerMessage.CorruptionCheck check -> mix(108, check.hashCode(), 0);
                     case PeerMessage.RecordRequest request ->
                         mix(120, request.body().getKeysCount(), 0);
@@ -96,6 +98,8 @@ final class MessageText {
                         "Query " + query.body().getClass().getSimpleName();
                     case PeerMessage.QueryResponse response ->
                         response.body().getClass().getSimpleName();
+                    case PeerMessage.HashResponse response ->
+                        "HashResponse " + response.body().getAllFields().values();
                     case PeerMessage.CorruptionCheck check -> check.toString();
                     case PeerMessage.RecordRequest request ->
                         "asks for records: " + request.body().getKeysCount();
