@@ -75,7 +75,7 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             description =
-                    "most seconds of warm-up for each workload (default: 30, with --kubernetes 60, and twice that for a cluster; with --fairness 3; with --failures 15)")
+                    "most seconds of warm-up for each workload (default: 30, with --kubernetes 60, and twice that for a cluster; with --fairness 3; with --failures 45)")
     private Optional<Integer> warmUpOption = Optional.empty();
 
     @Option(names = "--only", description = "regular expression: workloads to run")
@@ -310,7 +310,7 @@ public final class Bench implements Callable<Integer> {
         }
         KubernetesBenchmark.buildGenerator();
         var report = new FailureReport(other(), out);
-        var benchmark = new FailureBenchmark(faults, Duration.ofSeconds(warmUpOption.orElse(15)), workDir, report, out);
+        var benchmark = new FailureBenchmark(faults, Duration.ofSeconds(warmUpOption.orElse(45)), workDir, report, out);
         boolean complete = true;
         try {
             for (int round = 0; round < roundsOption.orElse(1); round++) {
