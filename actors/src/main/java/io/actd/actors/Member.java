@@ -116,6 +116,9 @@ public final class Member {
     /** The applied state is loaded, and the member takes part in elections. It may not know a leader yet. */
     public record Opened(MemberConfig config, MemberApi api) implements Report {}
 
+    /** The member is about to exit after a failure, so its clients should send no further call. */
+    public record Failing() implements Report {}
+
     /** The member has a new status. */
     public record StatusChanged(ServiceStatus status) implements Report {}
 
@@ -383,6 +386,7 @@ public final class Member {
     }
 
     private Behavior<Command> exit(@Nullable Throwable cause) {
+        if (cause != null) owner.accept(new Failing());
         if (exitCause == null) exitCause = cause;
         publish(now -> now.withPhase(Phase.STOPPING));
         // The opening cannot be interrupted, and holds locks that the next instance needs.

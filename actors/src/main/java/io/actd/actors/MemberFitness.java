@@ -138,8 +138,8 @@ final class MemberFitness {
             if (!problem.isFault()
                     && (problem.error() == null || !member.serviceStatus().caughtUp())) continue;
             if (before.has(problem)) log.info("this member no longer has the problem that {}", problem.text());
-            else if (problem.error() == null) log.warn("this member still serves, but {}", now.describe(problem));
-            else log.warn("this member refuses calls, because {}", now.describe(problem));
+            else if (problem.error() != null) log.warn("this member refuses calls, because {}", now.describe(problem));
+            else if (member.serviceError() == null) log.warn("this member still serves, but {}", now.describe(problem));
         }
     }
 

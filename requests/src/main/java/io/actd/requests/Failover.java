@@ -55,6 +55,8 @@ final class Failover {
     /** If the peers are silent or one entry is being applied for this long, the member may soon refuse calls. */
     private final long suspectNanos;
 
+    private final long maxQueuedNanos;
+
     /** The endless streams, and the calls that wait. Their order keeps a simulation repeatable. */
     private final Set<Call> open = Collections.synchronizedSet(new LinkedHashSet<>());
 
@@ -64,6 +66,7 @@ final class Failover {
     Failover(MemberApi member, Duration electionTimeout) {
         this.member = member;
         this.suspectNanos = electionTimeout.toNanos() / 3;
+        this.maxQueuedNanos = 2 * electionTimeout.toNanos();
         this.refused = CacheBuilder.newBuilder()
                 .maximumSize(MAX_REMEMBERED_CALLS)
                 .expireAfterAccess(Duration.ofSeconds(1))
@@ -92,7 +95,16 @@ final class Failover {
                     && call.nanoTime() - attempts.firstNanos() > MIN_ATTEMPT_NANOS;
             if (!call.keepsReturning && moves(call, obstacle)) refuse(call, obstacle);
         }
+        if (obstacle == null && isTooLate(call) && moves(call, Problem.FAR_BEHIND)) refuse(call, Problem.FAR_BEHIND);
         if (!mustPause(call) && !call.hasEnded()) check(call, () -> true);
+    }
+
+    /** Returns whether a degraded member gets more calls than it can serve, so that this one has queued for long. */
+    private boolean isTooLate(Call call) {
+        return call.caller().origin().queuedNanos() > maxQueuedNanos
+                && !call.policy().priority().isPrivileged()
+                && !call.isLongLived()
+                && fitness().find(Problem::isSlowness) != null;
     }
 
     /** Returns whether the call should wait for {@link #PAUSE}, because its client would only send it here again. */
@@ -117,7 +129,8 @@ final class Failover {
 
     /** Returns whether a command could get stuck if it was proposed now, after which it could not be refused. */
     boolean mayGetStuck() {
-        if (!member.status().hasLeader()) return true;
+        var raft = member.status();
+        if (!raft.hasLeader() || member.state().appliedTerm() < raft.term()) return true;
         var fitness = fitness();
         return fitness.othersMayServe()
                 && (fitness.has(Problem.HUNG)

@@ -3,6 +3,7 @@ package io.actd.requests;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
+import io.actd.actors.api.Fitness;
 import io.actd.actors.member.MemberApi;
 import io.actd.protocol.EtcdError;
 import io.actd.requests.memory.ClientMemory;
@@ -242,6 +243,11 @@ public final class RequestProcessor {
     /** Returns what a transport may report about the member without a permission. */
     public MemberInfo info() {
         return MemberInfo.of(member);
+    }
+
+    /** Returns what is wrong with the member. Unlike {@link #info}, it is cheap enough for every request. */
+    public Fitness fitness() {
+        return member.serviceStatus().fitness();
     }
 
     Authenticator authenticator() {

@@ -20,7 +20,7 @@ public enum Problem {
     CUT_OFF(8, "it cannot reach a leader", EtcdError.MEMBER_CUT_OFF),
     /** It applies entries only after their calls have timed out. */
     FAR_BEHIND(9, "its store is far behind", EtcdError.MEMBER_BEHIND),
-    /** It has committed entries, and applies none of them. */
+    /** Its store or its WAL keeps it from applying any of the committed entries. */
     STALLED(10, "its store has stalled", EtcdError.MEMBER_BEHIND),
     /** Only the reads that need the damaged file fail. */
     DAMAGED_TABLE(11, "its store is corrupt", null),

@@ -1,13 +1,13 @@
 package io.actd.actors.health;
 
 import com.google.common.collect.EvictingQueue;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Ordering;
 import io.actd.actors.api.Problem;
 import io.actd.actors.member.MemberApi;
 import io.actd.protocol.peer.PeerProto.Health;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -89,7 +89,11 @@ final class DelaySampler {
     private Set<Problem> sampleStore(long runningNanos) {
         long commitIndex = member.status().commitIndex();
         long appliedIndex = member.state().appliedIndex();
-        if (appliedIndex != applied.value() || appliedIndex >= commitIndex)
+        // A member gets no entries from a new leader before it has synced the new term.
+        long expectedIndex = dependencies.walTimer().runningNanos() > timeoutNanos
+                ? Math.max(peerCommitIndex, commitIndex)
+                : commitIndex;
+        if (appliedIndex != applied.value() || appliedIndex >= expectedIndex)
             applied = new Sample(appliedIndex, runningNanos);
         // This member may not even have received the entries that its peers have committed.
         unapplied.add(new Sample(Math.max(peerCommitIndex, commitIndex), runningNanos));
@@ -116,7 +120,7 @@ final class DelaySampler {
         long highCpuNanos =
                 Ordering.<Long>natural().greatestOf(longerCpu, SAMPLES / 2 + 1).getLast();
         var first = cpuTimes.element();
-        var last = Iterables.getLast(cpuTimes);
+        var last = List.copyOf(cpuTimes).getLast();
         return Health.newBuilder()
                 .setCpuMillis(high ? millis(highCpuNanos) : medianMillis(cpu))
                 .setWalMillis(high || wal.size() == SAMPLES ? medianMillis(wal) : 0) // the first writes are slow

@@ -144,7 +144,7 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         if (!path.endsWith(MEMBERSHIP)) errors.remove(MEMBERSHIP, "");
 
         if (type.equals("readyz") && !serving.getAsBoolean()) errors.put("client_listeners", NOT_SERVING);
-        var fitness = processor.info().service().fitness();
+        var fitness = processor.fitness();
         var fault = fitness.whyNotReady();
         if (type.equals("readyz") && fault != null) errors.put("fitness", fitness.describe(fault));
         var lines = new StringBuilder();

@@ -67,8 +67,7 @@ record HealthService(RequestProcessor processor, Caller caller, BooleanSupplier 
     }
 
     private ServingStatus status() {
-        boolean ready =
-                serving.getAsBoolean() && processor.info().service().fitness().whyNotReady() == null;
+        boolean ready = serving.getAsBoolean() && processor.fitness().whyNotReady() == null;
         return ready ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
     }
 

@@ -212,7 +212,8 @@ final class Admission implements Requester {
         var overload = loopNanos > allowedNanos / 2
                 ? new OverloadException(loopNanos)
                 : connection.port.classifier.overload(route, flow(), allowedNanos - loopNanos);
-        if (overload == null) return false;
+        // A degraded member serves the call or sends it to another member, whereas a rejection would fail it.
+        if (overload == null || (remainingNanos() > 0 && connection.port.classifier.isDegraded())) return false;
         connection.onOverload(timeoutNanos);
         exchange.fail(RpcException.of(overload));
         return true;

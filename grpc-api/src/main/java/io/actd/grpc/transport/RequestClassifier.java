@@ -1,5 +1,6 @@
 package io.actd.grpc.transport;
 
+import io.actd.actors.api.Problem;
 import io.actd.grpc.call.Metadata;
 import io.actd.grpc.rpc.FrameValidator;
 import io.actd.protocol.api.TxnRequest;
@@ -101,5 +102,10 @@ public final class RequestClassifier {
     /** See {@link RequestProcessor#recordUnserved}. */
     void recordUnserved(Flow flow, long queuedNanos, boolean rejected) {
         if (processor != null) processor.recordUnserved(flow, queuedNanos, rejected);
+    }
+
+    /** Returns whether this member is much slower than the others. */
+    boolean isDegraded() {
+        return processor != null && processor.fitness().find(Problem::isSlowness) != null;
     }
 }

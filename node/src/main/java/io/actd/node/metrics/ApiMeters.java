@@ -2,6 +2,7 @@ package io.actd.node.metrics;
 
 import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
+import com.google.common.util.concurrent.RateLimiter;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.metrics.HistogramBuckets;
@@ -44,6 +45,10 @@ final class ApiMeters extends Meters implements ApiMetrics {
     private static final Logger log = LoggerFactory.getLogger(ApiMeters.class);
 
     private final Duration slowUnary;
+
+    /** A line costs more than a call, so a line for each slow call would make a slow member much slower. */
+    private final RateLimiter slowCallWarnings = RateLimiter.create(5);
+
     private final MetricFamily<CounterDataPoint> started =
             registry.counters("grpc_server_started_total", "RPCs started.", METHOD);
     private final MetricFamily<CounterDataPoint> handled = registry.counters(
@@ -223,7 +228,8 @@ final class ApiMeters extends Meters implements ApiMetrics {
             if (times != null) times.observe(nanosToSeconds(nanos));
             var requestTimes = code == 0 ? successTimes : failureTimes;
             if (requestTimes != null) requestTimes.observe(nanosToSeconds(nanos));
-            if (!unaryName.isEmpty() && nanos > slowUnary.toNanos()) logSlow(code, nanos);
+            if (!unaryName.isEmpty() && nanos > slowUnary.toNanos() && slowCallWarnings.tryAcquire())
+                logSlow(code, nanos);
         }
 
         @Override

@@ -248,6 +248,11 @@ final class Listeners {
         return List.copyOf(clientUrls);
     }
 
+    /** Tells the clients to send no further requests. Does not block. */
+    void drainClients() {
+        clientPorts.forEach(ClientPort::drain);
+    }
+
     /** Completes when the client ports are closed and their calls have finished. */
     CompletionStage<Done> closeClients(MemberApi member, ApiServer api) {
         return new ClientDrain(system, member, api, clientPorts).run().handle((nothing, failure) -> Done.getInstance());

@@ -168,6 +168,7 @@ final class NodeInstance {
             case Member.Opening(var member) -> StartupLog.write(config, member, mode instanceof StartMode.Restart);
             case Member.Opened member -> api = member.api();
             case Member.StatusChanged changed -> status = changed.status();
+            case Member.Failing() -> listeners.drainClients();
             case Member.Exited last -> exited.complete(last);
         }
         if (!exited.isDone()) reports.accept(report);

@@ -188,6 +188,17 @@ class PartialFailuresTest {
     }
 
     @Test
+    void leadersWalHangs_itsClientsMoveAfterTheHandover() {
+        start(3);
+        var ill = cluster.leader();
+        clientsOf(cluster.followers());
+        Objects.requireNonNull(ill.process()).hang("wal-writer");
+        cluster.await("it hands over", 8, () -> !ill.isLeader());
+
+        new TimedClients(cluster, List.of(ill), PUT, GET).assertWaitAtMost(3_000, 10);
+    }
+
+    @Test
     void applierHangs_readsAndLaterWritesMove() {
         start(3);
         var ill = cluster.followers().subList(0, 1);

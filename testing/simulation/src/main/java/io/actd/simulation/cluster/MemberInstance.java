@@ -310,6 +310,7 @@ final class MemberInstance implements ObservedJournal.Listener {
         switch (report) {
             case Member.Opening(var config) -> walListener = host.onMemberStart(config);
             case Member.Opened member -> onOpened(member.api());
+            case Member.Failing() -> {}
             case Member.StatusChanged changed -> {
                 status = changed.status();
                 hasServed |= status.phase() == Phase.SERVING;
