@@ -194,7 +194,19 @@ class FailoverTest {
         assertEquals(200, post("lease/keepalive", "{\"ID\":1}"));
     }
 
-    private void cutOff() {
+    @Test
+void storeIsCorruptWithAuthentication_renewalsAreNotAuthorizedByIt() throws Exception {
+post("auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
+post("auth/role/add", "{\"name\":\"root\"}");
+post("auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+assertEquals(200, post("auth/enable", "{}"));
+
+server.member().state().markCorrupt("a test says so");
+
+assertEquals(503, post("lease/keepalive", "{\"ID\":1}"));
+}
+
+private void cutOff() {
         member.report(new Fitness(Set.of(Problem.CUT_OFF, Problem.NO_LEADER), true, 1, 0));
     }
 

@@ -208,7 +208,7 @@ public enum EtcdError {
         if (condition) throw new RequestException(this, detail);
     }
 
-    /** Returns whether a member has refused a call with this text, without effect, so that another one may serve it. */
+    /** Returns whether a member has refused a call with this text, so that another one may serve it. */
     public static boolean isRefusal(String text) {
         return Stream.of(MEMBER_CUT_OFF, MEMBER_BEHIND, MEMBER_NO_SPACE, INSTALLING_SNAPSHOT, STORE_CORRUPT)
                 .anyMatch(error -> error.text.equals(text));

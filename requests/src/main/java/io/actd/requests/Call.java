@@ -60,7 +60,7 @@ public final class Call implements Requester {
     long term;
 
     /** Whether the client has repeated the call so often after a refusal that it seems to know no other member. */
-    boolean keepsReturning;
+    volatile boolean keepsReturning;
 
     // These belong to the client's call, which is the root.
     private final Call root;

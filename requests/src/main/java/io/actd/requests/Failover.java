@@ -43,6 +43,9 @@ final class Failover {
 
     private static final long MIN_ATTEMPT_NANOS = 300_000_000;
 
+/** The streams of one connection look alike, and a client may need this long to move all of them. */
+private static final long MIN_STREAM_NANOS = 1_500_000_000;
+
     /** The attempts of one call have the same deadline, apart from their time on the network. */
     private static final long DEADLINE_PRECISION_NANOS = 200_000_000;
 
@@ -92,7 +95,7 @@ final class Failover {
                     Objects.hash(call.caller().connection(), call.operation().request(), deadline),
                     absent -> new Attempts(call.nanoTime(), new AtomicInteger()));
             call.keepsReturning = attempts.count().incrementAndGet() > MIN_ATTEMPTS
-                    && call.nanoTime() - attempts.firstNanos() > MIN_ATTEMPT_NANOS;
+                    && call.nanoTime() - attempts.firstNanos() > (call.isLongLived() ? MIN_STREAM_NANOS : MIN_ATTEMPT_NANOS);
             if (!call.keepsReturning && moves(call, obstacle)) refuse(call, obstacle);
         }
         if (obstacle == null && isTooLate(call) && moves(call, Problem.FAR_BEHIND)) refuse(call, Problem.FAR_BEHIND);
@@ -140,6 +143,7 @@ final class Failover {
 
     /** A voter's open calls continue after it has installed a snapshot. */
     private void checkOpen(Call call) {
+if (call.keepsReturning && obstacle(call) == null) call.keepsReturning = false;
         if (member.serviceStatus().storeFault() != Problem.AWAITS_INSTALL || member.isReplica())
             check(call, () -> remove(call));
     }
@@ -191,17 +195,20 @@ final class Failover {
     /** Returns the problem for which this member cannot serve the call, or null. */
     private @Nullable Problem obstacle(Call call) {
         var status = member.serviceStatus();
-        var policy = call.policy();
+        if (status.storeFault() == null && status.fitness().problems().isEmpty()) return null;
+var policy = call.policy();
         if (policy.priority() == Priority.STATUS || policy.servedBy() == ServedBy.ALL_WITHOUT_QUORUM) return null;
-        boolean forwarded = policy.consistency() == Consistency.LEADER;
+        // The leader does not know the caller of a forwarded request, so this member must be able to authorize it.
+boolean authorizes = !member.state().auth().enabled() || (status.storeFault() == null && !call.processor().authenticator().isTokenAhead(call.caller()));
+boolean forwarded = policy.consistency() == Consistency.LEADER && authorizes;
         if (status.storeFault() != null && !forwarded) return status.storeFault();
-        if (status.fitness().problems().isEmpty()) return null;
+        
         return status.fitness().find(problem -> switch (problem) {
-            case FULL_DISK, FULL_HEAP -> forwarded || needsLog(call) || policy.audit() != AuditKind.ADMIN;
-            // An operator can end these shortages with a command.
+            case FULL_DISK, FULL_HEAP -> needsLog(call) || policy.audit() != AuditKind.ADMIN;
+            // The member still follows the leader, so an operator's command is worth an attempt.
             case NO_ROOM_FOR_SNAPSHOT, LOW_HEAP, QUOTA ->
                 !forwarded && call.flow().priority() != Priority.ADMIN && policy.audit() != AuditKind.ADMIN;
-            case CUT_OFF -> (forwarded || needsLog(call)) && !member.status().hasLeader();
+            case CUT_OFF -> needsLog(call) && !member.status().hasLeader();
             case FAR_BEHIND, STALLED -> !forwarded && needsLog(call);
             default -> false;
         });
@@ -212,7 +219,7 @@ final class Failover {
         boolean known = call.isNested() || !call.observers().isStream();
         return call.isWrite()
                 || call.isLongLived()
-                || (known && call.policy().consistency().needsReadIndex());
+                || (known && call.policy().consistency() != Consistency.SERIALIZABLE);
     }
 
     /** Returns whether the client would take this call to another member, and be better off there. */
