@@ -87,7 +87,7 @@ class LeaseFailoverTest {
         cluster.callOnce(cluster.leader(), RpcRequest.of(KEEP_ALIVE));
 
         assertFalse(cluster.runUntil(4, () -> !exists(ABANDONED)));
-        assertTrue(cluster.runUntil(3, () -> !exists(ABANDONED)));
+        assertTrue(cluster.runUntil(1.6, () -> !exists(ABANDONED)));
         assertTrue(exists(RENEWED));
     }
 
