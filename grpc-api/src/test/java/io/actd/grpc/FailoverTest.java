@@ -195,18 +195,18 @@ class FailoverTest {
     }
 
     @Test
-void storeIsCorruptWithAuthentication_renewalsAreNotAuthorizedByIt() throws Exception {
-post("auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
-post("auth/role/add", "{\"name\":\"root\"}");
-post("auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
-assertEquals(200, post("auth/enable", "{}"));
+    void storeIsCorruptWithAuthentication_renewalsAreNotAuthorizedByIt() throws Exception {
+        post("auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
+        post("auth/role/add", "{\"name\":\"root\"}");
+        post("auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+        assertEquals(200, post("auth/enable", "{}"));
 
-server.member().state().markCorrupt("a test says so");
+        server.member().state().markCorrupt("a test says so");
 
-assertEquals(503, post("lease/keepalive", "{\"ID\":1}"));
-}
+        assertEquals(503, post("lease/keepalive", "{\"ID\":1}"));
+    }
 
-private void cutOff() {
+    private void cutOff() {
         member.report(new Fitness(Set.of(Problem.CUT_OFF, Problem.NO_LEADER), true, 1, 0));
     }
 

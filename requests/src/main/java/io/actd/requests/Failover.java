@@ -43,8 +43,8 @@ final class Failover {
 
     private static final long MIN_ATTEMPT_NANOS = 300_000_000;
 
-/** The streams of one connection look alike, and a client may need this long to move all of them. */
-private static final long MIN_STREAM_NANOS = 1_500_000_000;
+    /** The streams of one connection look alike, and a client may need this long to move all of them. */
+    private static final long MIN_STREAM_NANOS = 1_500_000_000;
 
     /** The attempts of one call have the same deadline, apart from their time on the network. */
     private static final long DEADLINE_PRECISION_NANOS = 200_000_000;
@@ -95,7 +95,8 @@ private static final long MIN_STREAM_NANOS = 1_500_000_000;
                     Objects.hash(call.caller().connection(), call.operation().request(), deadline),
                     absent -> new Attempts(call.nanoTime(), new AtomicInteger()));
             call.keepsReturning = attempts.count().incrementAndGet() > MIN_ATTEMPTS
-                    && call.nanoTime() - attempts.firstNanos() > (call.isLongLived() ? MIN_STREAM_NANOS : MIN_ATTEMPT_NANOS);
+                    && call.nanoTime() - attempts.firstNanos()
+                            > (call.isLongLived() ? MIN_STREAM_NANOS : MIN_ATTEMPT_NANOS);
             if (!call.keepsReturning && moves(call, obstacle)) refuse(call, obstacle);
         }
         if (obstacle == null && isTooLate(call) && moves(call, Problem.FAR_BEHIND)) refuse(call, Problem.FAR_BEHIND);
@@ -143,7 +144,7 @@ private static final long MIN_STREAM_NANOS = 1_500_000_000;
 
     /** A voter's open calls continue after it has installed a snapshot. */
     private void checkOpen(Call call) {
-if (call.keepsReturning && obstacle(call) == null) call.keepsReturning = false;
+        if (call.keepsReturning && obstacle(call) == null) call.keepsReturning = false;
         if (member.serviceStatus().storeFault() != Problem.AWAITS_INSTALL || member.isReplica())
             check(call, () -> remove(call));
     }
@@ -196,13 +197,15 @@ if (call.keepsReturning && obstacle(call) == null) call.keepsReturning = false;
     private @Nullable Problem obstacle(Call call) {
         var status = member.serviceStatus();
         if (status.storeFault() == null && status.fitness().problems().isEmpty()) return null;
-var policy = call.policy();
+        var policy = call.policy();
         if (policy.priority() == Priority.STATUS || policy.servedBy() == ServedBy.ALL_WITHOUT_QUORUM) return null;
         // The leader does not know the caller of a forwarded request, so this member must be able to authorize it.
-boolean authorizes = !member.state().auth().enabled() || (status.storeFault() == null && !call.processor().authenticator().isTokenAhead(call.caller()));
-boolean forwarded = policy.consistency() == Consistency.LEADER && authorizes;
+        boolean authorizes = !member.state().auth().enabled()
+                || (status.storeFault() == null
+                        && !call.processor().authenticator().isTokenAhead(call.caller()));
+        boolean forwarded = policy.consistency() == Consistency.LEADER && authorizes;
         if (status.storeFault() != null && !forwarded) return status.storeFault();
-        
+
         return status.fitness().find(problem -> switch (problem) {
             case FULL_DISK, FULL_HEAP -> needsLog(call) || policy.audit() != AuditKind.ADMIN;
             // The member still follows the leader, so an operator's command is worth an attempt.

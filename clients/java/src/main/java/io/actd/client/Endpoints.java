@@ -64,7 +64,9 @@ final class Endpoints {
                 health,
                 new FutureCallback<>() {
                     @Override
-                    public void onSuccess(@Nullable HealthCheckResponse response) { if (response != null && response.getStatus() == HealthCheckResponse.ServingStatus.NOT_SERVING) failOver(endpoint);
+                    public void onSuccess(@Nullable HealthCheckResponse response) {
+                        if (response != null && response.getStatus() == HealthCheckResponse.ServingStatus.NOT_SERVING)
+                            failOver(endpoint);
                     }
 
                     @Override

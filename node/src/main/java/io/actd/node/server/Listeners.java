@@ -248,9 +248,11 @@ final class Listeners {
         return List.copyOf(clientUrls);
     }
 
-    /** Tells the clients to send no further requests. Does not block. */
-    void drainClients() {
-        clientPorts.forEach(ClientPort::drain);
+    /** Closes the client ports of a member that has failed, as soon as the clients have been told to leave. */
+    CompletionStage<?> abortClients() {
+        var closed = clientPorts.stream()
+                .map(port -> port.stop(Duration.ofMillis(100)).toCompletableFuture());
+        return CompletableFuture.allOf(closed.toArray(CompletableFuture[]::new));
     }
 
     /** Completes when the client ports are closed and their calls have finished. */

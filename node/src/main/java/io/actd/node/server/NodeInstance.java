@@ -82,6 +82,7 @@ final class NodeInstance {
     private volatile @Nullable String lastProgress;
     private volatile @Nullable MemberApi api;
     private volatile @Nullable Opened opened;
+    private volatile CompletionStage<?> clientsAborted = CompletableFuture.completedFuture(null);
     private Duration leaderless = Duration.ZERO;
 
     /** @param onClose receives the actions that release this instance, which must run in reverse order, also if this constructor fails */
@@ -154,7 +155,8 @@ final class NodeInstance {
                 new StartDriver.Settings(
                         InitialCluster.startFlags(config), mode, new StartHost(config, network, blocking)),
                 report -> onReport(report, reports));
-        exited.thenAccept(reports);
+        // A process takes a while to exit, during which its connections would accept calls and lose them.
+        exited.thenAccept(last -> clientsAborted.thenRun(() -> reports.accept(last)));
         system.getWhenTerminated().thenRun(() -> exited.complete(new Member.Exited(null)));
         addShutdownTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), this::prepareStop);
         addShutdownTask(CoordinatedShutdown.PhaseServiceUnbind(), this::closeClients);
@@ -168,7 +170,7 @@ final class NodeInstance {
             case Member.Opening(var member) -> StartupLog.write(config, member, mode instanceof StartMode.Restart);
             case Member.Opened member -> api = member.api();
             case Member.StatusChanged changed -> status = changed.status();
-            case Member.Failing() -> listeners.drainClients();
+            case Member.Failing() -> clientsAborted = listeners.abortClients();
             case Member.Exited last -> exited.complete(last);
         }
         if (!exited.isDone()) reports.accept(report);
