@@ -15,6 +15,7 @@ final class LeaseClock {
     private final long tickNanos;
 
     private long lastReadNanos;
+    private long lastClientNanos;
     private boolean hadLeader;
     private long elapsedNanos;
 
@@ -37,7 +38,10 @@ final class LeaseClock {
     long nowMillis() {
         var status = member.status();
         long nanos = clock.nanoTime();
-        if (hadLeader && status.hasLeader()) advance(nanos - lastReadNanos);
+        // A test may advance the member's clock to expire leases. That is no pause, because clients see none.
+        long clientNanos = clock.clientNanoTime();
+        if (hadLeader && status.hasLeader()) advance(nanos - lastReadNanos, clientNanos - lastClientNanos);
+        lastClientNanos = clientNanos;
         lastReadNanos = nanos;
         hadLeader = status.hasLeader();
         long now = elapsedNanos / 1_000_000;
@@ -50,8 +54,8 @@ final class LeaseClock {
     }
 
     /** A tick that is late by more than half reveals a pause. Repeated ones count as a tick, so that leases expire. */
-    private void advance(long nanos) {
-        if (nanos <= tickNanos + tickNanos / 2) {
+    private void advance(long nanos, long clientNanos) {
+        if (Math.min(nanos, clientNanos) <= tickNanos + tickNanos / 2) {
             elapsedNanos += nanos;
             return;
         }

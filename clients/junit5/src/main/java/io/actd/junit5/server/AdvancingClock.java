@@ -4,7 +4,7 @@ import io.actd.persistence.environment.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The system clock plus an offset that a test can increase. To the member, that looks like a pause of its process. */
+/** The system clock plus an offset that a test can increase. */
 final class AdvancingClock implements Clock {
     private final Clock system = Clock.system();
     private final AtomicLong aheadNanos = new AtomicLong();
