@@ -109,14 +109,19 @@ public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalB
 
         Replay add(WalBatch batch) {
             if (finished) return this;
-            // The WAL has dropped the entries that were overwritten, and those that its snapshot covers.
-            entries.addAll(batch.entries());
+            for (var entry : batch.entries()) {
+                // A lower index replaces the tail (spec FM-22).
+                while (!entries.isEmpty() && entries.getLast().index() >= entry.index()) entries.removeLast();
+                entries.add(entry);
+            }
             if (batch.hardState() != null) hardState = batch.hardState();
             if (batch.snapshot() != null) snapshot = batch.snapshot();
             return this;
         }
 
         Recovered finish() {
+            var latestSnapshot = snapshot;
+            entries.removeIf(entry -> entry.index() <= latestSnapshot.index());
             var recovered = new Recovered(hardState, snapshot, entries);
             entries = List.of();
             finished = true;
