@@ -201,8 +201,8 @@ class LessorLeadershipTest {
         fixture.advanceSeconds(100);
         fixture.demote(3);
         fixture.promote(4);
-        // The checkpointed TTL, less the time since then, plus an election timeout.
-        assertEquals(601, fixture.timeToLive(1).getTTL());
+        // The checkpointed TTL, less the time since then.
+        assertEquals(600, fixture.timeToLive(1).getTTL());
     }
 
     @Test
