@@ -163,7 +163,8 @@ final class Failover {
     private boolean isElectionOverdue(Call call) {
         var fitness = fitness();
         if (call.isLongLived()) return fitness.leaderlessTimeouts() == Fitness.MAX_LEADERLESS_TIMEOUTS;
-        return fitness.leaderlessTimeouts() > 0
+        return call.policy().priority() == Priority.STATUS // it only asks whether there is a leader
+                || fitness.leaderlessTimeouts() > 0
                 || (fitness.has(Problem.CUT_OFF) && call.caller().type() != ClientType.ETCD_GO);
     }
 

@@ -66,10 +66,10 @@ final class LeaseExpiryQueue {
             var lease = new TrackedLease(info.leaseId(), info.ttlSeconds(), info.grantId());
             lease.ttlEndsAt = now + 1 + remainingMillis.applyAsLong(info);
             lease.expiresAt = Math.max(now, lease.ttlEndsAt + extensionMillis);
+            lease.checkpointSeconds = info.remainingSeconds();
             // A timer that continues needs the extension only if it is about to run out.
             if (lease.ttlEndsAt <= now + info.remainingSeconds() * 1000)
                 lease.expiresAt = Math.min(lease.expiresAt, Math.max(lease.ttlEndsAt, now + extensionMillis));
-            lease.checkpointSeconds = info.remainingSeconds();
             all.add(lease);
         }
         if (all.size() >= MIN_LEASES_TO_SPREAD) spread(all);
