@@ -375,7 +375,7 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public Voters voters() {
-        return Voters.of(this, config.avoidsSlowMembers() ? config.heartbeat() : Voters.IGNORE_DELAYS);
+        return Voters.of(this, config.avoidsSlowMembers() ? config.electionTimeout() : Voters.IGNORE_DELAYS);
     }
 
     @Override

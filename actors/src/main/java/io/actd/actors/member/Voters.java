@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
  * @param marginMillis a difference of two delays that does not matter
  */
 public record Voters(HealthReport own, List<Voter> others, long marginMillis) {
-    /** A heartbeat interval so long that no voter is slower than another. */
+    /** An election timeout so long that no voter is slower than another. */
     public static final Duration IGNORE_DELAYS = Duration.ofDays(365);
 
     /** A delay is clearly longer than another if it exceeds this multiple of it by the margin. */
@@ -51,7 +51,7 @@ public record Voters(HealthReport own, List<Voter> others, long marginMillis) {
     }
 
     /** Returns what the member knows now. */
-    public static Voters of(MemberApi member, Duration heartbeat) {
+    public static Voters of(MemberApi member, Duration electionTimeout) {
         var connections = member.connections();
         var others = member.state().membership().voters().stream()
                 .filter(connections::isConnected)
@@ -63,7 +63,7 @@ public record Voters(HealthReport own, List<Voter> others, long marginMillis) {
         return new Voters(
                 connections.healthOf(member.memberId()),
                 others.toList(),
-                Math.max(MIN_MARGIN_MILLIS, heartbeat.toMillis() / 2));
+                Math.max(MIN_MARGIN_MILLIS, electionTimeout.toMillis() / 20));
     }
 
     /** Returns how many of the other voters have such a report. */
