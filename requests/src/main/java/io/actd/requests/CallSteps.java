@@ -167,8 +167,9 @@ final class CallSteps {
      * may lag behind a new token or a new permission, so it catches up before it rejects a token or a write.
      */
     private void authorize() {
-        if (call.policy().consistency().needsReadIndex()) {
-            catchUp(call.policy().consistency());
+        var consistency = call.policy().consistency();
+        if (consistency == Consistency.LINEARIZABLE || consistency == Consistency.REPLICATED) {
+            catchUp(consistency);
             return;
         }
         try {
@@ -178,10 +179,7 @@ final class CallSteps {
             else after(call.awaitToken(), done -> authorizeNow());
             return;
         }
-        boolean proposes = call.isWrite()
-                && !call.isNested()
-                && call.term == 0
-                && call.policy().consistency() != Consistency.LEADER;
+        boolean proposes = call.isWrite() && !call.isNested() && call.term == 0 && consistency != Consistency.LEADER;
         if (proposes && call.processor().failover.mayGetStuck()) catchUp(Consistency.REPLICATED);
         else awaitFeature(VERSION_POLLS);
     }

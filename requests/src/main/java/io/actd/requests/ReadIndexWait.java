@@ -29,6 +29,7 @@ record ReadIndexWait(
         boolean likeWrite = consistency == Consistency.REPLICATED
                 && error == EtcdError.TIMEOUT
                 && !call.member().status().hasLeader();
+        if (call.isWrite()) call.processor().metrics().recordFailedProposal();
         onFailure.accept(new RequestException(likeWrite ? EtcdError.DEADLINE_EXCEEDED : error));
     }
 }

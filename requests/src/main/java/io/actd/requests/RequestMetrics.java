@@ -85,4 +85,7 @@ public interface RequestMetrics {
 
     /** Counts a client that exceeded a limit. */
     default void recordLimitExceeded(Limit limit) {}
+
+    /** Counts a write that has failed while it waited for a leader, before it was proposed. */
+    default void recordFailedProposal() {}
 }

@@ -96,8 +96,7 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
             if (!excluded.contains(type.name())) return completedFuture("ALARM " + type.name());
         }
         if (!serializable && !info.hasLeader()) return completedFuture("RAFT NO LEADER");
-        var fault = info.service().error();
-        if (!serializable && fault != null) return completedFuture(fault.text());
+
         return read(serializable).thenApply(error -> {
             if (!error.isEmpty()) return "RANGE ERROR:" + error;
             return serializable || serving.getAsBoolean() ? "" : NOT_SERVING;

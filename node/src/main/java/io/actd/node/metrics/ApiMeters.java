@@ -4,6 +4,7 @@ import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import io.actd.actors.api.MemberCounter;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.metrics.HistogramBuckets;
 import io.actd.grpc.metrics.MetricFamily;
@@ -172,6 +173,11 @@ final class ApiMeters extends Meters implements ApiMetrics {
     @Override
     public void recordQueued(Priority priority, long nanos) {
         Objects.requireNonNull(queueTimes.get(priority)).observe(nanosToSeconds(nanos));
+    }
+
+    @Override
+    public void recordFailedProposal() {
+        member.count(MemberCounter.PROPOSALS_FAILED, 1);
     }
 
     @Override

@@ -127,11 +127,6 @@ public interface Operation {
         /** Linearizable, for a request that etcd sends through its log: it has the errors of a write (spec LM-1). */
         REPLICATED;
 
-        /** Returns whether the member must learn the leader's commit index, and apply it. */
-        public boolean needsReadIndex() {
-            return this == LINEARIZABLE || this == REPLICATED;
-        }
-
         /** Returns the consistency that the {@code serializable} field of a request asks for. */
         public static Consistency of(boolean serializable) {
             return serializable ? SERIALIZABLE : LINEARIZABLE;
