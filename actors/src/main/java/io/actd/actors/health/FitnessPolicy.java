@@ -149,7 +149,9 @@ public final class FitnessPolicy {
     private double judgeLeader() {
         double leaderless = duration(Condition.LEADERLESS, problems.contains(NO_LEADER));
         long mayHaveLeader = otherVoters - peers.count(peer -> peer.problems().contains(NO_LEADER));
-        if (leaderless >= CUT_OFF_AFTER && mayHaveLeader >= quorum) problems.add(CUT_OFF);
+        // At the end of an election, the reports of the peers can arrive before the first message of the winner.
+        boolean othersMayHaveOne = leaderless >= 0 && mayHaveLeader >= quorum;
+        if (duration(Condition.LEADER_ELSEWHERE, othersMayHaveOne) >= CUT_OFF_AFTER) problems.add(CUT_OFF);
         return leaderless;
     }
 

@@ -43,6 +43,7 @@ public record Verdict(
         RUNNING,
         LEADING,
         LEADERLESS,
+        LEADER_ELSEWHERE,
         SLOWER,
         SLOW,
         FAST,

@@ -133,6 +133,13 @@ class FitnessPolicyTest {
     }
 
     @Test
+    void peersLearnFirstWhoHasWon_memberIsNotCutOff() {
+        assertEquals("NO_LEADER", after(5, Role.FOLLOWER, "NO_LEADER", "NO_LEADER, NO_LEADER"));
+        assertEquals("NO_LEADER", after(0.3, Role.FOLLOWER, "NO_LEADER", "-, -"));
+        assertEquals("CUT_OFF NO_LEADER", after(0.5, Role.FOLLOWER, "NO_LEADER", "-, -"));
+    }
+
+    @Test
     void degradedMember_isReadyAgainOnceItKeepsUpOrIsNeeded() {
         assertEquals("SLOW_CPU", after(4, Role.FOLLOWER, "cpu=900", "-, -"));
         assertEquals("SLOW_CPU", after(2, Role.FOLLOWER, "-", "cpu=150, -"));
