@@ -11,6 +11,8 @@ import io.actd.actors.api.Fitness;
 import io.actd.actors.api.Problem;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.PutRequest;
@@ -29,6 +31,7 @@ import io.grpc.EquivalentAddressGroup;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.NameResolver;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
@@ -48,6 +51,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,9 +100,7 @@ class FailoverTest {
     void goClientKeepsReturning_getsWhatEtcdGivesIt() throws Exception {
         var strict = KVGrpc.newBlockingStub(goClient(true));
         var relaxed = goClient(false);
-        Supplier<String> error = () -> assertThrows(StatusRuntimeException.class, () -> strict.put(PUT))
-                .getStatus()
-                .getDescription();
+        Supplier<String> error = () -> errorOf(() -> strict.put(PUT));
         cutOff();
 
         assertEquals(NO_CONNECTION, error.get());
@@ -114,6 +116,20 @@ class FailoverTest {
                 return false;
             }
         });
+    }
+
+    @Test
+    void goClientKeepsReturning_loginWaitsAsLongAsTheStreamThatNeedsIt() throws Exception {
+        var channel = goClient(true);
+        Executable login =
+                () -> AuthGrpc.newBlockingStub(channel).authenticate(AuthenticateRequest.getDefaultInstance());
+        cutOff();
+
+        TestServer.await("a Put gets etcd's error", () -> {
+            assertEquals(NO_CONNECTION, errorOf(login));
+            return errorOf(() -> KVGrpc.newBlockingStub(channel).put(PUT)).equals(EtcdError.NO_LEADER.text());
+        });
+        assertEquals(NO_CONNECTION, errorOf(login));
     }
 
     @Test
@@ -204,6 +220,10 @@ class FailoverTest {
         server.member().state().markCorrupt("a test says so");
 
         assertEquals(503, post("lease/keepalive", "{\"ID\":1}"));
+    }
+
+    private static String errorOf(Executable call) {
+        return Status.fromThrowable(assertThrows(Exception.class, call)).getDescription();
     }
 
     private void cutOff() {

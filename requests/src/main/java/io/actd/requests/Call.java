@@ -62,6 +62,9 @@ public final class Call implements Requester {
     /** Whether the client has repeated the call so often after a refusal that it seems to know no other member. */
     volatile boolean keepsReturning;
 
+    /** For how long {@link Failover} delays its decision, because the client would only send the call here again. */
+    volatile long pauseNanos;
+
     // These belong to the client's call, which is the root.
     private final Call root;
     private final Observers observers;

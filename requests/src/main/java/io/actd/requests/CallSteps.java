@@ -102,21 +102,26 @@ final class CallSteps {
      * @param waiting the request that the stream holds while its token is verified; null if the token needs no verification
      */
     CompletableFuture<?> admitStream(@Nullable Message waiting) {
-        return start(waiting == null ? this::admit : () -> reserveMemory(waiting));
+        return start(waiting == null ? () -> afterPause(this::admit) : () -> reserveMemory(waiting));
     }
 
     /** Step 2: holds the memory of the request until there is a response. */
     private void reserveMemory(Message request) {
         if (call.hasEnded()) return;
         if (!call.tryReserve(request)) call.fail(RpcException.noMemory());
-        else if (Failover.mustPause(call)) after(call.processor().delay(Failover.PAUSE), done -> acceptAfterPause());
-        else verifyToken();
+        else afterPause(this::verifyToken);
     }
 
-    private void acceptAfterPause() {
-        call.processor().failover.check(call, () -> true);
-        if (call.hasEnded()) call.releaseRequest();
-        else verifyToken();
+    private void afterPause(Runnable step) {
+        if (call.pauseNanos == 0) {
+            step.run();
+            return;
+        }
+        after(call.processor().delay(Duration.ofNanos(call.pauseNanos)), done -> {
+            call.processor().failover.check(call, () -> true);
+            if (call.hasEnded()) call.releaseRequest();
+            else step.run();
+        });
     }
 
     /**

@@ -36,7 +36,10 @@ final class Failover {
     static final String NO_CONNECTION = "there is no connection available";
 
     /** The Go client gives up after 100 attempts. With this pause they outlast the time that a call waits in etcd. */
-    static final Duration PAUSE = Duration.ofMillis(70);
+    private static final long MIN_PAUSE_NANOS = 70_000_000;
+
+    /** That client repeats a read even after a timeout, so its pauses grow to this, and its attempts last a minute. */
+    private static final long MAX_PAUSE_NANOS = 800_000_000;
 
     /** A call that has come back this often, and for this long, has no other member to go to. */
     private static final int MIN_ATTEMPTS = 10;
@@ -84,23 +87,23 @@ final class Failover {
         member.onFitnessChanged(() -> openCalls().forEach(this::checkOpen));
     }
 
-    /** Checks a call that has just arrived. One that {@link #mustPause} is left for a later {@link #check}. */
+    /** Checks a call that has just arrived. One that gets a pause is left for a later {@link #check}. */
     void checkNew(Call call) {
         var obstacle = obstacle(call);
-        // A stream of keep-alives has no limit on its attempts, and must never stay at the wrong member.
-        boolean renewsLeases = call.observers().isStream() && call.policy().consistency() == Consistency.LEADER;
-        if (obstacle != null && call.caller().type() == ClientType.ETCD_GO && !renewsLeases) {
+        if (obstacle != null && call.caller().type() == ClientType.ETCD_GO) {
             long deadline = call.caller().deadlineNanos() / DEADLINE_PRECISION_NANOS;
             var attempts = refused.computeIfAbsent(
                     Objects.hash(call.caller().connection(), call.operation().request(), deadline),
                     absent -> new Attempts(call.nanoTime(), new AtomicInteger()));
+            long elapsedNanos = call.nanoTime() - attempts.firstNanos();
             call.keepsReturning = attempts.count().incrementAndGet() > MIN_ATTEMPTS
-                    && call.nanoTime() - attempts.firstNanos()
-                            > (call.isLongLived() ? MIN_STREAM_NANOS : MIN_ATTEMPT_NANOS);
+                    && elapsedNanos > (call.isLongLived() ? MIN_STREAM_NANOS : MIN_ATTEMPT_NANOS);
+            if (call.keepsReturning && !mayStay(call))
+                call.pauseNanos = Math.clamp(call.isWrite() ? 0 : elapsedNanos / 10, MIN_PAUSE_NANOS, MAX_PAUSE_NANOS);
             if (!call.keepsReturning && moves(call, obstacle)) refuse(call, obstacle);
         }
         if (obstacle == null && isTooLate(call) && moves(call, Problem.FAR_BEHIND)) refuse(call, Problem.FAR_BEHIND);
-        if (!mustPause(call) && !call.hasEnded()) check(call, () -> true);
+        if (call.pauseNanos == 0 && !call.hasEnded()) check(call, () -> true);
     }
 
     /** Returns whether a degraded member gets more calls than it can serve, so that this one has queued for long. */
@@ -111,9 +114,9 @@ final class Failover {
                 && fitness().find(Problem::isSlowness) != null;
     }
 
-    /** Returns whether the call should wait for {@link #PAUSE}, because its client would only send it here again. */
-    static boolean mustPause(Call call) {
-        return call.keepsReturning && !call.observers().isStream();
+    /** Returns whether the call is accepted if it keeps returning. Keep-alives must never stay at the wrong member. */
+    private static boolean mayStay(Call call) {
+        return call.observers().isStream() && call.policy().consistency() != Consistency.LEADER;
     }
 
     /** Checks the call now and whenever the fitness changes, until it is removed. */
@@ -162,7 +165,9 @@ final class Failover {
     /** Returns whether a call that requires a leader has waited long enough for one (spec MD-2, W-29). */
     private boolean isElectionOverdue(Call call) {
         var fitness = fitness();
-        if (call.isLongLived()) return fitness.leaderlessTimeouts() == Fitness.MAX_LEADERLESS_TIMEOUTS;
+        // The Go client logs in before it resumes a stream, and ends that stream if the login fails.
+        if (call.isLongLived() || (call.keepsReturning && call.policy().audit() == AuditKind.AUTH))
+            return fitness.leaderlessTimeouts() == Fitness.MAX_LEADERLESS_TIMEOUTS;
         return call.policy().priority() == Priority.STATUS // it only asks whether there is a leader
                 || fitness.leaderlessTimeouts() > 0
                 || (fitness.has(Problem.CUT_OFF) && call.caller().type() != ClientType.ETCD_GO);
@@ -233,7 +238,7 @@ final class Failover {
         // Clients resume watches and keep-alives, but not the observation of an election.
         if (call.isLongLived() && call.policy().audit() == AuditKind.LOCK) return false;
         return switch (call.caller().type()) {
-            case ETCD_GO -> !call.keepsReturning || !call.observers().isStream();
+            case ETCD_GO -> !call.keepsReturning || !mayStay(call);
             case ACTD, GRPC_JAVA -> true;
             // It may know no other member, so it keeps its watches, and waits for a store that may recover in time.
             case JSON -> obstacle != Problem.STALLED && (call.isWrite() || !call.isLongLived());
