@@ -39,7 +39,11 @@ public class CaTrustManager extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager jdk;
     private final Set<TrustAnchor> anchors;
 
-    /** @param trusted the CAs; if empty, those of the JDK are trusted, and no extension is ignored */
+    /**
+     * Creates a trust manager that accepts the certificates which these CAs have issued.
+     *
+     * @param trusted the CAs; if empty, those of the JDK are trusted, and no extension is ignored
+     */
     public CaTrustManager(List<X509Certificate> trusted) {
         this.jdk = jdkTrusting(trusted);
         this.anchors = trusted.stream()
@@ -83,7 +87,10 @@ public class CaTrustManager extends X509ExtendedTrustManager {
         verify(chain, SERVER_AUTH, trust -> trust.checkServerTrusted(chain, keyType, engine));
     }
 
-    /** The JDK has no option to ignore the two extensions. If it rejects a leaf that has one, its checks are made one by one. */
+    /**
+     * Verifies a chain without regard to the leaf's key usage and Netscape certificate type. The JDK has no option to
+     * ignore the two extensions. If it rejects a leaf that has one, its checks are made one by one.
+     */
     private void verify(X509Certificate[] chain, String purpose, Check check) throws CertificateException {
         try {
             check.run(jdk);

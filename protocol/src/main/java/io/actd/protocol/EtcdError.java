@@ -188,12 +188,12 @@ public enum EtcdError {
         return number;
     }
 
-    /** gRPC status code, 0 to 16. */
+    /** Returns the gRPC status code, 0 to 16. */
     public int code() {
         return code;
     }
 
-    /** The error message, which clients compare literally. */
+    /** Returns the error message, which clients compare literally. */
     public String text() {
         return text;
     }

@@ -30,12 +30,12 @@ public enum Feature {
         this.since = since;
     }
 
-    /** This feature's level in {@link ServerVersion}. */
+    /** Returns this feature's level in {@link ServerVersion}. */
     public int level() {
         return level;
     }
 
-    /** The first release that has this feature. */
+    /** Returns the first release that has this feature. */
     public String since() {
         return since;
     }
@@ -81,7 +81,7 @@ public enum Feature {
         };
     }
 
-    /** The newest feature of this build. */
+    /** Returns the newest feature of this build. */
     static Feature latest() {
         return values()[values().length - 1];
     }

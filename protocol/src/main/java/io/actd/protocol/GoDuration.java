@@ -42,7 +42,11 @@ public final class GoDuration {
         return Duration.ofNanos(nanos.longValue());
     }
 
-    /** Formats a duration exactly, e.g. {@code 1.135796ms}, {@code 1m0s}, {@code 0s}. */
+    /**
+     * Formats a duration exactly, e.g. {@code 1.135796ms}, {@code 1m0s}, {@code 0s}.
+     *
+     * @throws ArithmeticException if it exceeds 292 years
+     */
     public static String format(Duration duration) {
         var nanos = duration.toNanos();
         if (nanos == 0) return "0s";

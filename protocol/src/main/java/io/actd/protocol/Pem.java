@@ -28,11 +28,18 @@ import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 
-/** Reads certificates, keys and CRLs as {@code openssl}, cert-manager and {@code cfssl} write them. */
+/**
+ * Reads certificates, keys and CRLs as {@code openssl}, cert-manager and {@code cfssl} write them. Reading a file
+ * blocks.
+ */
 public final class Pem {
     private Pem() {}
 
-    /** Returns the certificates in file order; at least one. */
+    /**
+     * Returns the certificates in file order; at least one.
+     *
+     * @throws TlsException if the file is unreadable or malformed, or has no certificate
+     */
     public static List<X509Certificate> certificates(Path file) throws TlsException {
         var certificates = new ArrayList<X509Certificate>();
         // Without Bouncy Castle, which a client that only verifies its server need not load.
@@ -50,7 +57,10 @@ public final class Pem {
         return certificates;
     }
 
-    /** Go accepts these empty names, which RFC 5280 forbids. The JDK cannot parse them, not even in a handshake (cert-manager#3634). */
+    /**
+     * Rewords an error of the JDK's parser, with advice if a certificate has an empty issuer or subject. Go accepts
+     * these names, which RFC 5280 forbids. The JDK cannot parse them, not even in a handshake (cert-manager#3634).
+     */
     private static String explain(String error) {
         if (error.contains("Empty issuer DN")) {
             return "a certificate has no issuer, because its CA has no subject, and Java cannot read it. Create a CA with a"
@@ -62,7 +72,11 @@ public final class Pem {
         return "malformed PEM file: " + error;
     }
 
-    /** The first private key of a file: PKCS#1, PKCS#8 or SEC1. */
+    /**
+     * Returns the first private key of a file: PKCS#1, PKCS#8 or SEC1.
+     *
+     * @throws TlsException if the file is unreadable or malformed, or if the key is missing or encrypted
+     */
     public static PrivateKey privateKey(Path file) throws TlsException {
         try {
             for (var object : objects(file)) {
@@ -77,7 +91,11 @@ public final class Pem {
         throw new TlsException(file + ": holds no private key in PEM format");
     }
 
-    /** The first public key of a file, or that of its first certificate. */
+    /**
+     * Returns the first public key of a file, or that of its first certificate.
+     *
+     * @throws TlsException if the file is unreadable or malformed, or has neither
+     */
     public static PublicKey publicKey(Path file) throws TlsException {
         try {
             for (var object : objects(file)) {
@@ -90,7 +108,11 @@ public final class Pem {
         throw new TlsException(file + ": holds no public key in PEM format");
     }
 
-    /** Reads a certificate revocation list in DER format (spec OP-115). */
+    /**
+     * Reads a certificate revocation list in DER format (spec OP-115).
+     *
+     * @throws TlsException if the file is unreadable, or is not such a list
+     */
     public static X509CRL revocations(Path file) throws TlsException {
         try {
             return (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(read(file)));
@@ -119,7 +141,11 @@ public final class Pem {
         return objects;
     }
 
-    /** Reads a whole file. A failure is worded as in etcd. */
+    /**
+     * Reads a whole file.
+     *
+     * @throws TlsException if that fails, with a message that is worded as in etcd
+     */
     public static byte[] read(Path file) throws TlsException {
         try {
             return Files.readAllBytes(file);
@@ -132,7 +158,7 @@ public final class Pem {
         }
     }
 
-    /** Whether the public key accepts a signature of the private key. */
+    /** Returns whether the public key accepts a signature of the private key. */
     public static boolean isMatchingPair(PrivateKey own, PublicKey known) {
         var algorithm =
                 switch (known.getAlgorithm()) {

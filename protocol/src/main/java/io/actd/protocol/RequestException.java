@@ -11,7 +11,11 @@ public final class RequestException extends RuntimeException {
         this(error, "");
     }
 
-    /** @param detail follows the text after a colon; empty for etcd's errors, which clients compare literally */
+    /**
+     * Creates an exception whose message is the text that the client receives.
+     *
+     * @param detail follows the text after a colon; empty for etcd's errors, which clients compare literally
+     */
     public RequestException(EtcdError error, String detail) {
         super(detail.isEmpty() ? error.text() : error.text() + ": " + detail, null, false, false);
         this.error = error;

@@ -58,7 +58,7 @@ public record ServerVersion(int major, int minor, int level, String release) imp
         return new ServerVersion(3, 7, feature.level(), feature.since());
     }
 
-    /** Whether a server of this version supports the feature. */
+    /** Returns whether a server of this version supports the feature. */
     public boolean has(Feature feature) {
         return level >= feature.level();
     }
@@ -73,14 +73,14 @@ public record ServerVersion(int major, int minor, int level, String release) imp
         return ORDER.compare(this, other);
     }
 
-    /** The version as reported to clients, e.g. {@code 3.7.0}. */
+    /** Returns the version as reported to clients, e.g. {@code 3.7.0}. */
     public String toEtcdVersion() {
         return major + "." + minor + ".0";
     }
 
     /**
-     * The version as sent to peers and stored, e.g. {@code 3.7.0+13.actd-0.2.0}. etcd's tools read it as a plain etcd
-     * version.
+     * Returns the version as sent to peers and stored, e.g. {@code 3.7.0+13.actd-0.2.0}. etcd's tools read it as a
+     * plain etcd version.
      */
     @Override
     public String toString() {

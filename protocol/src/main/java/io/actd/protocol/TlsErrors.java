@@ -13,7 +13,9 @@ import java.util.Optional;
  * @param identityOption how the user sets the client certificate and its key
  */
 public record TlsErrors(String caOption, String identityOption) {
-    /** The mistake behind a failed connection and its remedy; empty if the failure is not a known TLS mistake. */
+    /**
+     * Returns the mistake behind a failed connection and its remedy; empty if the failure is not a known TLS mistake.
+     */
     public Optional<String> explain(Throwable failure) {
         String explanation = null;
         for (var cause = failure; cause != null; cause = cause.getCause()) {
@@ -34,7 +36,7 @@ public record TlsErrors(String caOption, String identityOption) {
         return Optional.ofNullable(explanation);
     }
 
-    /** Whether the failure says only that the server closed or reset the connection. */
+    /** Returns whether the failure says only that the server closed or reset the connection. */
     public static boolean isClosedByPeer(Throwable cause) {
         var text = String.valueOf(cause.getMessage());
         return cause instanceof ClosedChannelException
@@ -42,13 +44,13 @@ public record TlsErrors(String caOption, String identityOption) {
                 || text.contains("Broken pipe");
     }
 
-    /** The explanation for a server that closes a new connection without a response. */
+    /** Returns the explanation for a server that closes a new connection without a response. */
     public String closedImmediately() {
         return "the server closed the connection immediately: if it requires TLS, use https:// and " + caOption
                 + "; otherwise it may be waiting for a quorum, which \"actdctl doctor\" shows";
     }
 
-    /** The explanation for a private key that is not the key of the certificate. */
+    /** Returns the explanation for a private key that is not the key of the certificate. */
     public static String keyMismatch(Path key, Path certificate) {
         return "tls: private key does not match public key: " + key + " does not belong to " + certificate;
     }
