@@ -70,7 +70,10 @@ final class Candidate extends Role {
         return preVote ? state.currentTerm() + 1 : state.currentTerm();
     }
 
-    /** §5.2: the member wins with a majority of the current voters, and loses once that is no longer possible. */
+    /**
+     * Counts the votes, and returns the next role. §5.2: the member wins with a majority of the current voters, and
+     * loses once that is no longer possible.
+     */
     private Role tallyVotes() {
         if (state.membership().hasQuorum(id -> votes.getOrDefault(id, false))) {
             return preVote ? startElection(state, false) : Leader.becomeLeader(state);
@@ -123,8 +126,9 @@ final class Candidate extends Role {
     }
 
     /**
-     * A pre-candidate gives up if it grants a vote, since that candidate may win. It also does if it grants a pre-vote to a
-     * higher id: otherwise two simultaneous pre-candidates would both win the pre-vote and then split the vote.
+     * Responds to another candidate, and returns the next role. A pre-candidate gives up if it grants a vote, since
+     * that candidate may win. It also does if it grants a pre-vote to a higher id: otherwise two simultaneous
+     * pre-candidates would both win the pre-vote and then split the vote.
      */
     private Role onVoteRequest(RequestVote request) {
         boolean granted = handleVoteRequest(request);

@@ -36,17 +36,17 @@ final class DurabilityTracker {
         this.index = index;
     }
 
-    /** The highest durable log index. */
+    /** Returns the highest durable log index. */
     long index() {
         return index;
     }
 
-    /** The commit index in the durable hard state. */
+    /** Returns the commit index in the durable hard state. */
     long commitIndex() {
         return hardState.commitIndex();
     }
 
-    /** True if this term and this vote are durable. */
+    /** Returns whether this term and this vote are durable. */
     boolean isDurable(long term, long vote) {
         return hardState.currentTerm() == term && hardState.votedFor() == vote;
     }
@@ -58,7 +58,10 @@ final class DurabilityTracker {
         outstanding.addLast(new Write(last, state));
     }
 
-    /** The log was truncated: entries from {@code fromIndex} on no longer count, whether durable or in flight. */
+    /**
+     * Records that the log was truncated: entries from {@code fromIndex} on no longer count, whether durable or in
+     * flight.
+     */
     void onTruncated(long fromIndex) {
         index = Math.min(index, fromIndex - 1);
         for (Write write : outstanding) {
@@ -66,7 +69,7 @@ final class DurabilityTracker {
         }
     }
 
-    /** The state machine is durable up to {@code snapshotIndex}, regardless of what the log holds. */
+    /** Records that the state machine is durable up to {@code snapshotIndex}, regardless of what the log holds. */
     void advanceTo(long snapshotIndex) {
         index = Math.max(index, snapshotIndex);
     }

@@ -23,17 +23,17 @@ public record Entry(long term, long index, Type type, Payload payload) {
         Invariant.check(term > 0 && index > 0, "entry-id-positive", term, index);
     }
 
-    /** Size in bytes as counted against windows and buffers: the payload plus a fixed overhead. */
+    /** Returns the size as counted against windows and buffers: the payload plus a fixed overhead. */
     public int sizeBytes() {
         return sizeBytes(payload);
     }
 
-    /** {@link #sizeBytes()} of an entry with this payload. */
+    /** Returns the {@link #sizeBytes()} of an entry with this payload. */
     static int sizeBytes(Payload payload) {
         return payload.bytes().length + 32;
     }
 
-    /** The term and index of this entry. */
+    /** Returns the term and index of this entry. */
     public EntryId id() {
         return new EntryId(term, index);
     }

@@ -125,8 +125,9 @@ final class Follower extends Role {
     }
 
     /**
-     * The remaining voters campaign in descending order of their IDs, the first one at once, so that they do not split
-     * the vote. If none of them wins, the next attempts follow after randomized timeouts (§5.2).
+     * Forgets a leader whose process is gone, and shortens the election timeout. The remaining voters campaign in
+     * descending order of their IDs, the first one at once, so that they do not split the vote. If none of them wins,
+     * the next attempts follow after randomized timeouts (§5.2).
      */
     Role onLeaderDown(boolean campaignsLast) {
         long former = leader;
@@ -162,8 +163,9 @@ final class Follower extends Role {
     }
 
     /**
-     * A heartbeat commits only entries that this member has acknowledged to the leader in this term, so the log must
-     * hold them.
+     * Throws {@link LogRollbackException} if the log ends before an index that this member has acknowledged. A
+     * heartbeat commits only entries that this member has acknowledged to the leader in this term, so the log must hold
+     * them.
      */
     private void checkNoRollback(long acknowledgedIndex) {
         long lastIndex = state.log().lastIndex();
@@ -174,8 +176,9 @@ final class Follower extends Role {
     }
 
     /**
-     * Terms never decrease along a log, so up to the commit index the leader cannot have an entry of a later term than
-     * the last committed one (§5.4). It can if a majority was rolled back to older copies of their disks than this member.
+     * Throws {@link LogRollbackException} if an entry of the leader contradicts the committed ones. Terms never
+     * decrease along a log, so up to the commit index the leader cannot have an entry of a later term than the last
+     * committed one (§5.4). It can if a majority was rolled back to older copies of their disks than this member.
      */
     private void checkNoConflictWithCommitted(EntryId ofLeader) {
         long committed = state.commitIndex();
@@ -189,7 +192,7 @@ final class Follower extends Role {
         }
     }
 
-    /** AppendEntries RPC, receiver implementation (Figure 2). */
+    /** Handles an AppendEntries RPC as its receiver (Figure 2). */
     private void append(AppendEntries received) {
         checkNoConflictWithCommitted(received.previous());
         received.entries().forEach(entry -> checkNoConflictWithCommitted(entry.id()));
@@ -232,7 +235,7 @@ final class Follower extends Role {
     }
 
     /**
-     * §5.3: keeps matching entries, truncates the log at the first conflict, and appends the rest. Returns false if
+     * Keeps matching entries, truncates the log at the first conflict, and appends the rest (§5.3). Returns false if
      * nothing was new.
      */
     private boolean appendNew(List<Entry> entries) {
@@ -275,7 +278,7 @@ final class Follower extends Role {
         }
     }
 
-    /** InstallSnapshot RPC (§7). */
+    /** Handles an InstallSnapshot RPC as its receiver (§7). */
     private void install(Message.InstallSnapshot request) {
         SnapshotMetadata snapshot = request.snapshot();
         checkNoConflictWithCommitted(snapshot.id());

@@ -13,7 +13,7 @@ public record HardState(long currentTerm, long votedFor, long commitIndex) {
     /** The state of a member that has never written anything. */
     public static final HardState ZERO = new HardState(0, 0, 0);
 
-    /** True if a change from {@code previous} must be synced before any message of the new state is sent. */
+    /** Returns whether a change from {@code previous} must be synced before any message of the new state is sent. */
     public boolean mustSyncAfter(HardState previous) {
         return currentTerm != previous.currentTerm || votedFor != previous.votedFor;
     }

@@ -64,8 +64,8 @@ final class Leader extends Role {
     }
 
     /**
-     * §8: a new leader immediately appends a no-op entry to learn which entries are committed. The appends announce it
-     * to all peers.
+     * Returns a new leader, which immediately appends a no-op entry to learn which entries are committed (§8). The
+     * appends announce it to all peers.
      */
     static Leader becomeLeader(RaftState state) {
         Invariant.check(state.votedFor() == state.self(), "leader-voted-for-itself", state.votedFor(), state.self());
@@ -165,7 +165,7 @@ final class Leader extends Role {
     }
 
     /**
-     * §5.3, §5.4.2: commits the entries that are durable on a majority. Only entries of the current term are committed
+     * Commits the entries that are durable on a majority (§5.3, §5.4.2). Only entries of the current term are committed
      * by counting replicas; older entries are committed along with them.
      */
     private void advanceCommit() {
@@ -188,8 +188,9 @@ final class Leader extends Role {
     }
 
     /**
-     * The leader of two voters transfers leadership instead of committing its own removal (thesis §4.2.2). If it exited
-     * before the other voter knew of that commit, that voter would wait forever for its vote.
+     * Keeps the commit index below this leader's removal from a group of two voters. The leader of two voters transfers
+     * leadership instead of committing its own removal (thesis §4.2.2). If it exited before the other voter knew of
+     * that commit, that voter would wait forever for its vote.
      *
      * @return the index up to which this leader may commit
      */
@@ -258,12 +259,17 @@ final class Leader extends Role {
         return null;
     }
 
-    /** True during a transfer, after a demotion and without a store, when a new entry could cost the successor its election. */
+    /**
+     * Returns whether a new entry could cost the successor its election: during a transfer, after a demotion and
+     * without a store.
+     */
     private boolean isHandingOver() {
         return transferTo != 0 || !state.isVoter() || state.isStoreLost();
     }
 
-    /** §5.3, Leader Append-Only: existing entries are never changed or deleted. */
+    /**
+     * Appends entries of the current term. Existing entries are never changed or deleted (§5.3, Leader Append-Only).
+     */
     private void append(Entry.Type type, List<Payload> payloads) {
         Invariant.check(
                 state.log().lastIndex() == lastAppendedIndex,
@@ -302,7 +308,10 @@ final class Leader extends Role {
         continueReads();
     }
 
-    /** Thesis §6.4: reads wait until an entry of this term is committed. Until then the commit index may be too low. */
+    /**
+     * Releases the reads of a confirmed round, and starts the next round. Thesis §6.4: reads wait until an entry of
+     * this term is committed. Until then the commit index may be too low.
+     */
     private void continueReads() {
         while (!isRemoved()) {
             if (reads.isConfirmed(state.membership(), state.self())) {
@@ -395,9 +404,9 @@ final class Leader extends Role {
     // ---- stepping down
 
     /**
-     * Thesis §6.2: steps down after losing contact with the majority, so that clients try other members. If the network
-     * failed in one direction only, peers still hear this leader and would wait for a full election timeout, so one of
-     * them is sent TimeoutNow.
+     * Steps down after losing contact with the majority, so that clients try other members (thesis §6.2). If the
+     * network failed in one direction only, peers still hear this leader and would wait for a full election timeout, so
+     * one of them is sent TimeoutNow.
      */
     private Role stepDownWithoutQuorum() {
         long next = transferTo != 0 ? transferTo : replication.mostAdvancedVoter(state.self());
@@ -408,9 +417,10 @@ final class Leader extends Role {
     }
 
     /**
-     * Thesis §4.2.2: a removed or demoted leader steps down once that is committed. It sends TimeoutNow, so that its peers
-     * need not wait for an election timeout. It keeps sending the commit index for one election timeout: in a group of
-     * two, the other voter cannot lead until it learns that it is alone, and a single message may be lost.
+     * Takes a removed or demoted leader one tick toward stepping down, once that change is committed (thesis §4.2.2).
+     * It sends TimeoutNow, so that its peers need not wait for an election timeout. It keeps sending the commit index
+     * for one election timeout: in a group of two, the other voter cannot lead until it learns that it is alone, and a
+     * single message may be lost.
      */
     private Role stepDownAfterRemoval() {
         if (++ticksSinceRemoval > state.config().electionTicks()
@@ -428,7 +438,8 @@ final class Leader extends Role {
     }
 
     /**
-     * A transfer in progress may have caused the new term, so the follower reports its result once the winner is known.
+     * Returns the follower that this leader becomes. A transfer in progress may have caused the new term, so the
+     * follower reports its result once the winner is known.
      */
     @Override
     Follower follow(long leader) {
@@ -461,7 +472,10 @@ final class Leader extends Role {
         return state.self();
     }
 
-    /** A leader ignores vote requests for later terms. It learns about a new leader from that leader's appends. */
+    /**
+     * Returns true, so that a leader ignores vote requests for later terms. It learns about a new leader from that
+     * leader's appends.
+     */
     @Override
     boolean hasCurrentLeader() {
         return true;

@@ -34,7 +34,7 @@ public record Membership(SortedSet<Long> voters, SortedSet<Long> learners) {
         return new Membership(sorted(voters), sorted(learners));
     }
 
-    /** Number of voters that form a majority. */
+    /** Returns the number of voters that form a majority. */
     public int quorum() {
         return voters.size() / 2 + 1;
     }
@@ -44,7 +44,7 @@ public record Membership(SortedSet<Long> voters, SortedSet<Long> learners) {
         return voters.stream().filter(condition).count() >= quorum();
     }
 
-    /** Whether {@code id} counts towards majorities; false for learners and unknown ids. */
+    /** Returns whether {@code id} counts towards majorities; false for learners and unknown ids. */
     public boolean isVoter(long id) {
         return voters.contains(id);
     }
@@ -54,7 +54,7 @@ public record Membership(SortedSet<Long> voters, SortedSet<Long> learners) {
         return voters.size() == 1 && isVoter(id);
     }
 
-    /** Whether {@code id} is a voter or a learner. */
+    /** Returns whether {@code id} is a voter or a learner. */
     public boolean contains(long id) {
         return voters.contains(id) || learners.contains(id);
     }

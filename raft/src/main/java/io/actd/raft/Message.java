@@ -7,13 +7,13 @@ import java.util.List;
  * term, so the term rule (§5.1) is applied in one place. A member drops messages that are addressed to another member.
  */
 public sealed interface Message {
-    /** Member id of the sender. */
+    /** Returns the member ID of the sender. */
     long from();
 
-    /** Member id of the receiver. */
+    /** Returns the member ID of the receiver. */
     long to();
 
-    /** The sender's current term; for pre-votes the term it would campaign in. */
+    /** Returns the sender's current term; for pre-votes the term it would campaign in. */
     long term();
 
     /**

@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /** A command that is opaque to the Raft core. The WAL stores its {@link #bytes()}. */
 public interface Payload {
-    /** The encoded command, which must not be modified; empty for a new leader's no-op. */
+    /** Returns the encoded command, which must not be modified; empty for a new leader's no-op. */
     byte[] bytes();
 
     /** Wraps encoded bytes without copying them. */

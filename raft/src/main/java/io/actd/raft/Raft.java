@@ -81,7 +81,7 @@ public final class Raft {
         return state.finish(saveCommit);
     }
 
-    /** Only the leader tracks its peers. */
+    /** Runs the action only on the leader, because no other role tracks its peers. */
     private void ifLeading(Consumer<Replication> action) {
         if (role instanceof Leader leader) action.accept(leader.replication);
     }
@@ -94,7 +94,10 @@ public final class Raft {
         }
     }
 
-    /** If the step gives up the leader, responds to the candidate that has done so a moment earlier. */
+    /**
+     * Enters the role that a step returns. If the step gives up the leader, responds to the candidate that has done so
+     * a moment earlier.
+     */
     private void becomeAndReconsiderPreVote(Supplier<Role> step) {
         RequestVote ignored = role.ignoredPreVote();
         become(step.get());
@@ -181,8 +184,8 @@ public final class Raft {
     }
 
     /**
-     * Thesis §9.6: a pre-vote and its grant carry a term that no member is in yet. A denial carries the term of its
-     * sender.
+     * Returns whether the message's term must not be adopted. Thesis §9.6: a pre-vote and its grant carry a term that
+     * no member is in yet. A denial carries the term of its sender.
      */
     private static boolean carriesFutureTerm(Message message) {
         return switch (message) {
@@ -203,7 +206,7 @@ public final class Raft {
     }
 
     /**
-     * §5.1: rejects a request with a stale term. The response carries the current term, which makes an old leader step
+     * Rejects a request with a stale term (§5.1). The response carries the current term, which makes an old leader step
      * down. This also applies if a partitioned follower incremented its term alone; otherwise the two would ignore each
      * other forever.
      */
@@ -225,62 +228,66 @@ public final class Raft {
         state.send(new AppendEntriesResponse(state.self(), oldLeader, state.currentTerm(), 0, true, EntryId.ZERO));
     }
 
-    /** This member's role after the last event. */
+    /** Returns this member's role after the last event. */
     public Effect.RoleName role() {
         return role.name();
     }
 
-    /** [persistent] The latest term seen; monotonic. */
+    /** Returns the latest term seen, which is persistent and monotonic. */
     public long currentTerm() {
         return state.currentTerm();
     }
 
-    /** Id of the known leader, 0 if none. */
+    /** Returns the ID of the known leader, 0 if none. */
     public long leader() {
         return role.leader();
     }
 
-    /** [volatile] The highest index known to be committed; monotonic. */
+    /** Returns the highest index known to be committed, which is volatile and monotonic. */
     public long commitIndex() {
         return state.commitIndex();
     }
 
     /**
-     * The highest index that is both committed and durable in the local log; monotonic. The state machine may apply later
-     * entries, but it must not make them durable, because a restart needs the last applied entry in the log.
+     * Returns the highest index that is both committed and durable in the local log; monotonic. The state machine may
+     * apply later entries, but it must not make them durable, because a restart needs the last applied entry in the
+     * log.
      */
     public long persistedIndex() {
         return Math.min(state.commitIndex(), state.durableIndex());
     }
 
-    /** Id of the last log entry, durable or not; the id of the snapshot if no entry follows it. */
+    /** Returns the ID of the last log entry, durable or not; that of the snapshot if no entry follows it. */
     public EntryId lastEntry() {
         return state.log().last();
     }
 
-    /** Active peers still need the entries after this index; {@link Long#MAX_VALUE} if none does. */
+    /** Returns the index after which active peers still need the entries; {@link Long#MAX_VALUE} if none does. */
     public long retainAfterIndex() {
         return role instanceof Leader leader ? leader.replication.retainAfterIndex() : Long.MAX_VALUE;
     }
 
-    /** Bytes of the in-memory log. */
+    /** Returns the size of the in-memory log. */
     public long logBytes() {
         return state.log().sizeBytes();
     }
 
-    /** The membership as of the last applied conf change or installed snapshot. */
+    /** Returns the membership as of the last applied conf change or installed snapshot. */
     public Membership membership() {
         return state.membership();
     }
 
-    /** The index of the last applied conf change or installed snapshot, and at least the applied index at the start. */
+    /**
+     * Returns the index of the last applied conf change or installed snapshot, and at least the applied index at the
+     * start.
+     */
     public long membershipIndex() {
         return state.membershipIndex();
     }
 
     /**
-     * Highest index known to be durable on {@code member}. Empty if it is not in the group, or if this member is not
-     * the leader.
+     * Returns the highest index known to be durable on {@code member}. Empty if it is not in the group, or if this
+     * member is not the leader.
      */
     public OptionalLong matchIndex(long member) {
         return role instanceof Leader leader && state.membership().contains(member)
@@ -288,17 +295,20 @@ public final class Raft {
                 : OptionalLong.empty();
     }
 
-    /** True if this member leads, and an entry that it appends now may reach {@code peer} only as part of a snapshot. */
+    /**
+     * Returns whether this member leads, and an entry that it appends now may reach {@code peer} only as part of a
+     * snapshot.
+     */
     public boolean mayNeedSnapshot(long peer) {
         return role instanceof Leader leader && leader.replication.mayNeedSnapshot(peer);
     }
 
-    /** True if this member leads, and {@code peer} has reported that it has lost its store. */
+    /** Returns whether this member leads, and {@code peer} has reported that it has lost its store. */
     public boolean hasLostStore(long peer) {
         return role instanceof Leader leader && leader.replication.hasLostStore(peer);
     }
 
-    /** True from {@link Event.StoreLost} until the store is replaced or recovered. */
+    /** Returns true from {@link Event.StoreLost} until the store is replaced or recovered. */
     public boolean isStoreLost() {
         return state.isStoreLost();
     }

@@ -53,7 +53,7 @@ final class RaftLog {
         return entries.isEmpty() ? start : entries.get(entries.size() - 1).id();
     }
 
-    /** True if the log has, or is known to have had, exactly this entry. */
+    /** Returns whether the log has, or is known to have had, exactly this entry. */
     boolean matches(EntryId id) {
         return hasTermAt(id.index()) && termAt(id.index()) == id.term();
     }
@@ -62,7 +62,7 @@ final class RaftLog {
         return index >= start.index() && index <= lastIndex();
     }
 
-    /** Term of the entry at {@code index}, which must lie between the start and the end of the log. */
+    /** Returns the term of the entry at {@code index}, which must lie between the start and the end of the log. */
     long termAt(long index) {
         return index == start.index() ? start.term() : at(index).term();
     }
@@ -129,12 +129,12 @@ final class RaftLog {
         start = snapshot;
     }
 
-    /** The entries {@code from..to}, both included. */
+    /** Returns the entries {@code from..to}, both included. */
     List<Entry> slice(long from, long to) {
         return List.copyOf(entries.subList((int) (from - firstIndex()), (int) (to - firstIndex()) + 1));
     }
 
-    /** Entries from {@code from} on up to {@code maxBytes}, but at least one if there is one. */
+    /** Returns the entries from {@code from} on up to {@code maxBytes}, but at least one if there is one. */
     List<Entry> slice(long from, int maxBytes) {
         long bytes = 0;
         long to = from - 1;
@@ -148,7 +148,9 @@ final class RaftLog {
         return to < from ? List.of() : slice(from, to);
     }
 
-    /** The index just before the longest run of entries that ends at {@code to} and fits into {@code maxBytes}. */
+    /**
+     * Returns the index just before the longest run of entries that ends at {@code to} and fits into {@code maxBytes}.
+     */
     long startOfLast(long maxBytes, long to) {
         long bytes = sizeBytes - sizeBytes(to + 1, lastIndex());
         long before = start.index();
@@ -158,12 +160,12 @@ final class RaftLog {
         return before;
     }
 
-    /** Bytes of all entries held. */
+    /** Returns the size of all entries held. */
     long sizeBytes() {
         return sizeBytes;
     }
 
-    /** Bytes of the entries {@code from..to}, both included. */
+    /** Returns the size of the entries {@code from..to}, both included. */
     long sizeBytes(long from, long to) {
         long bytes = 0;
         for (long index = from; index <= to; index++) {
@@ -173,9 +175,9 @@ final class RaftLog {
     }
 
     /**
-     * The last entry at or before {@code index} whose term is not above {@code term}: the highest position at which a
-     * log that has {@code (term, index)} can still match this one (§5.3, conflict hints). Before the start of the log
-     * only the last index of each term is known; if that does not help, returns the given position.
+     * Returns the last entry at or before {@code index} whose term is not above {@code term}: the highest position at
+     * which a log that has {@code (term, index)} can still match this one (§5.3, conflict hints). Before the start of
+     * the log only the last index of each term is known; if that does not help, returns the given position.
      */
     EntryId lastNotAfter(long index, long term) {
         var ended = term < start.term() ? termEnds.floorEntry(term) : null;
@@ -198,17 +200,17 @@ final class RaftLog {
         return new EntryId(termAt(low), low);
     }
 
-    /** Index of the conf change before the last one; 0 if fewer than two are held. */
+    /** Returns the index of the conf change before the last one; 0 if fewer than two are held. */
     long secondLastConfChange() {
         return confChanges.reversed().stream().skip(1).findFirst().orElse(0L);
     }
 
-    /** True if a conf change lies in {@code (after, upTo]}. */
+    /** Returns whether a conf change lies in {@code (after, upTo]}. */
     boolean hasConfChangeBetween(long after, long upTo) {
         return firstConfChangeBetween(after, upTo) != 0;
     }
 
-    /** Index of the first conf change in {@code (after, upTo]}, 0 if there is none. */
+    /** Returns the index of the first conf change in {@code (after, upTo]}, 0 if there is none. */
     long firstConfChangeBetween(long after, long upTo) {
         for (long index : confChanges) {
             if (index > after && index <= upTo) {

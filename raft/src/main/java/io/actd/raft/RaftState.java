@@ -116,33 +116,39 @@ final class RaftState {
     }
 
     /**
-     * The index up to which this member applies entries and, as leader, announces them as committed. It stops before a
-     * conf change whose commit is not locally durable yet. This matters when one of two voters is removed: the removed
-     * voter exits as soon as it learns of the commit. If the other voter lost the commit index in a crash, it would
-     * wait forever for the removed voter's vote.
+     * Returns the index up to which this member applies entries and, as leader, announces them as committed. It stops
+     * before a conf change whose commit is not locally durable yet. This matters when one of two voters is removed: the
+     * removed voter exits as soon as it learns of the commit. If the other voter lost the commit index in a crash, it
+     * would wait forever for the removed voter's vote.
      */
     long publishableCommitIndex() {
         long first = log.firstConfChangeBetween(Math.max(durability.commitIndex(), applyingIndex), commitIndex);
         return first == 0 ? commitIndex : first - 1;
     }
 
-    /** The entry at {@link #publishableCommitIndex()}. */
+    /** Returns the entry at {@link #publishableCommitIndex()}. */
     EntryId lastPublishable() {
         long index = publishableCommitIndex();
         return new EntryId(log.termAt(index), index);
     }
 
-    /** True if the in-memory log is over its limit, until more entries are durable in the store and compacted. */
+    /**
+     * Returns whether the in-memory log is over its limit. It stays so until more entries are durable in the store and
+     * compacted.
+     */
     boolean isLogFull() {
         return log.sizeBytes() > config.maxLogBytes();
     }
 
-    /** False while the log is full, unless the snapshot that would empty it cannot be taken before another entry is committed. */
+    /**
+     * Returns whether the log may grow. A full log may only if the snapshot that would empty it cannot be taken before
+     * another entry is committed.
+     */
     boolean acceptsEntries() {
         return !isLogFull() || commitIndex < neededSnapshotIndex();
     }
 
-    /** The highest locally durable index. A leader counts itself towards a majority only up to here. */
+    /** Returns the highest locally durable index. A leader counts itself towards a majority only up to here. */
     long durableIndex() {
         return durability.index();
     }
@@ -160,14 +166,15 @@ final class RaftState {
     }
 
     /**
-     * §5.2: randomized for each role, so that split votes are rare. At most 1.7 election timeouts rather than 2,
-     * because competing pre-votes are settled by id and the longest timeout determines the slowest failovers.
+     * Returns an election timeout in ticks, randomized for each role so that split votes are rare (§5.2). At most 1.7
+     * election timeouts rather than 2, because competing pre-votes are settled by id and the longest timeout determines
+     * the slowest failovers.
      */
     int randomElectionTimeout() {
         return config.electionTicks() + random.nextInt((config.electionTicks() * 7 + 9) / 10);
     }
 
-    /** Ticks until the next attempt after a split vote: at most half an election timeout. */
+    /** Returns the ticks until the next attempt after a split vote: at most half an election timeout. */
     int randomRetryTicks() {
         return 1 + random.nextInt((config.electionTicks() + 1) / 2);
     }
@@ -195,7 +202,7 @@ final class RaftState {
 
     // ---- term and vote
 
-    /** §5.1: enters a later term, in which this member has not voted yet. */
+    /** Enters a later term, in which this member has not voted yet (§5.1). */
     void enterTerm(long term) {
         Invariant.check(term > currentTerm, "term-monotonic", term, currentTerm);
         currentTerm = term;
@@ -203,31 +210,35 @@ final class RaftState {
         postponedTicks = -1;
     }
 
-    /** §5.2: at most one vote per term. */
+    /** Records this member's vote, of which it has at most one per term (§5.2). */
     void voteFor(long candidate) {
         Invariant.check(votedFor == 0 || votedFor == candidate, "one-vote-per-term", votedFor, candidate);
         votedFor = candidate;
     }
 
-    /** True once this member's vote for itself in this term is durable. Only then may it be counted. */
+    /** Returns whether this member's vote for itself in this term is durable. Only then may it be counted. */
     boolean isSelfVoteDurable() {
         return votedFor == self() && durability.isDurable(currentTerm, votedFor);
     }
 
     /**
-     * True if this member may campaign. It may not while a snapshot is being installed, or while a committed conf
-     * change is unapplied: a majority of the outdated membership need not overlap with the current one (thesis §4.1).
+     * Returns whether this member may campaign. It may not while a snapshot is being installed, or while a committed
+     * conf change is unapplied: a majority of the outdated membership need not overlap with the current one (thesis
+     * §4.1).
      */
     boolean mayCampaign() {
         return isVoter() && installing == null && !log.hasConfChangeBetween(membershipIndex, commitIndex);
     }
 
-    /** True while a conf change of the log, committed or not, is not part of the membership (thesis §4.1). */
+    /** Returns whether a conf change of the log, committed or not, is not part of the membership yet (thesis §4.1). */
     boolean hasUnappliedConfChange() {
         return log.hasConfChangeBetween(membershipIndex, log.lastIndex());
     }
 
-    /** Index of the uncommitted entry that removes this member from a group of two voters; 0 if there is none. */
+    /**
+     * Returns the index of the uncommitted entry that removes this member from a group of two voters; 0 if there is
+     * none.
+     */
     long ownRemovalFromPair() {
         long index = membership.voters().size() == 2 ? log.firstConfChangeBetween(commitIndex, log.lastIndex()) : 0;
         return index != 0 && config.removedMember().applyAsLong(log.at(index).payload()) == self() ? index : 0;
@@ -243,7 +254,7 @@ final class RaftState {
                 log.last().term() <= currentTerm, "log-within-term", log.last().term(), currentTerm);
     }
 
-    /** §5.3: deletes an entry that conflicts with a new one and all that follow it. */
+    /** Deletes an entry that conflicts with a new one, and all that follow it (§5.3). */
     void truncateFrom(long index) {
         Invariant.check(index > commitIndex, "committed-never-truncated", index, commitIndex);
         log.truncateFrom(index);
@@ -304,12 +315,15 @@ final class RaftState {
         storeLost = false;
     }
 
-    /** See {@link Message.HeartbeatResponse#neededSnapshotIndex}. */
+    /**
+     * Returns the lowest index of a snapshot that can replace a lost store, or 0 if none is needed; see
+     * {@link Message.HeartbeatResponse#neededSnapshotIndex}.
+     */
     long neededSnapshotIndex() {
         return storeLost && installing == null ? applyingIndex + 1 : 0;
     }
 
-    /** True if this snapshot has entries that the log lacks, or that a lost store cannot apply. */
+    /** Returns whether this snapshot has entries that the log lacks, or that a lost store cannot apply. */
     boolean needs(SnapshotMetadata snapshot) {
         return storeLost
                 ? snapshot.index() > applyingIndex
@@ -317,7 +331,7 @@ final class RaftState {
     }
 
     /**
-     * §7: requests installation of the received snapshot. No entries are emitted until it succeeds or is abandoned.
+     * Requests installation of the received snapshot (§7). No entries are emitted until it succeeds or is abandoned.
      *
      * @return false if this snapshot or a newer one is already being installed
      */
@@ -341,8 +355,8 @@ final class RaftState {
     }
 
     /**
-     * §7: the store now holds everything up to the snapshot. If the log has the snapshot's last entry, later entries
-     * are kept; otherwise the whole log is discarded.
+     * Records that the store now holds everything up to the snapshot (§7). If the log has the snapshot's last entry,
+     * later entries are kept; otherwise the whole log is discarded.
      */
     void onSnapshotInstalled(SnapshotMetadata snapshot) {
         if (installing != null && installing.index() <= snapshot.index()) {

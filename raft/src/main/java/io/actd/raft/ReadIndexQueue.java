@@ -40,7 +40,10 @@ final class ReadIndexQueue {
         return ++round;
     }
 
-    /** Number of the round in flight, 0 if none. Periodic heartbeats repeat it in case the first ones were lost. */
+    /**
+     * Returns the number of the round in flight, 0 if none. Periodic heartbeats repeat it in case the first ones were
+     * lost.
+     */
     long currentRound() {
         return inFlight.isEmpty() ? 0 : round;
     }
@@ -56,15 +59,15 @@ final class ReadIndexQueue {
         }
     }
 
-    /** True if a majority, including the leader, has confirmed the round in flight. */
+    /** Returns whether a majority, including the leader, has confirmed the round in flight. */
     boolean isConfirmed(Membership membership, long self) {
         return !inFlight.isEmpty() && membership.hasQuorum(voter -> voter == self || confirmed.contains(voter));
     }
 
     /**
-     * True if a read needs no round because the requester and the leader form a majority. When it sent the request in
-     * this term, the requester had not voted in a later term, and neither has the leader now. A later leader needs the
-     * vote of one of them, so none can have committed anything before the read was requested.
+     * Returns whether a read needs no round because the requester and the leader form a majority. When it sent the
+     * request in this term, the requester had not voted in a later term, and neither has the leader now. A later leader
+     * needs the vote of one of them, so none can have committed anything before the read was requested.
      */
     static boolean isConfirmedByRequest(Membership membership, long self, long from) {
         int votes = membership.isVoter(self) ? 1 : 0;

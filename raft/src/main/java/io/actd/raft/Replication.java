@@ -45,7 +45,10 @@ final class Replication {
         return added;
     }
 
-    /** The learners divide one window, so that the memory for them does not grow with their number. */
+    /**
+     * Returns how many bytes may be in flight to a peer. The learners divide one window, so that the memory for them
+     * does not grow with their number.
+     */
     private long windowBytes(long peer) {
         var learners = state.membership().learners();
         return Math.ceilDiv(state.config().maxInflightBytes(), learners.contains(peer) ? learners.size() : 1);
@@ -148,7 +151,7 @@ final class Replication {
     }
 
     /**
-     * §7: sends a snapshot to a peer that needs discarded entries. Inactive peers are skipped, because the costly
+     * Sends a snapshot to a peer that needs discarded entries (§7). Inactive peers are skipped, because the costly
      * transfer would fail.
      */
     private void sendSnapshot(long peer, Progress progress) {
@@ -175,7 +178,7 @@ final class Replication {
                 .count();
     }
 
-    /** §5.2: sends every peer a heartbeat with the index up to which its entries are committed. */
+    /** Sends every peer a heartbeat with the index up to which its entries are committed (§5.2). */
     void heartbeat(long readRound) {
         peers.forEach((peer, progress) -> heartbeat(peer, progress, readRound));
     }
@@ -260,7 +263,7 @@ final class Replication {
         return progress != null && progress.mayNeedSnapshot(state.log().start().index());
     }
 
-    /** True if a snapshot is being sent to the peer, so that it will not catch up soon. */
+    /** Returns whether a snapshot is being sent to the peer, so that it will not catch up soon. */
     boolean isReceivingSnapshot(long peer) {
         Progress progress = peers.get(peer);
         return progress != null && progress.isReceivingSnapshot();
@@ -275,12 +278,12 @@ final class Replication {
         successors = bestFirst;
     }
 
-    /** Is higher for a better successor. */
+    /** Returns a rank that is higher for a better successor. */
     private int preference(long voter) {
         return successors.reversed().indexOf(voter);
     }
 
-    /** The preferred active voter among those that have a store; 0 if there is none. */
+    /** Returns the preferred active voter among those that have a store; 0 if there is none. */
     long mostAdvancedVoterWithStore() {
         return peers.entrySet().stream()
                 .filter(peer -> state.membership().isVoter(peer.getKey())
@@ -321,7 +324,7 @@ final class Replication {
         }
     }
 
-    /** The lowest index after which an active peer, or one receiving a snapshot, needs the entries. */
+    /** Returns the lowest index after which an active peer, or one receiving a snapshot, needs the entries. */
     long retainAfterIndex() {
         long from = Long.MAX_VALUE;
         for (Progress progress : peers.values()) {
@@ -332,7 +335,7 @@ final class Replication {
 
     // ---- majorities
 
-    /** The highest index that is durable on a majority of the voters (§5.3). */
+    /** Returns the highest index that is durable on a majority of the voters (§5.3). */
     long majorityIndex() {
         var voters = state.membership().voters();
         if (voters.isEmpty()) {
@@ -348,7 +351,8 @@ final class Replication {
     }
 
     /**
-     * The voter other than {@code except} with the highest match index; ties go to the preferred one. 0 if there is none.
+     * Returns the voter other than {@code except} with the highest match index; ties go to the preferred one. 0 if
+     * there is none.
      */
     long mostAdvancedVoter(long except) {
         return state.membership().voters().stream()
@@ -365,7 +369,7 @@ final class Replication {
         return progress == null ? 0 : progress.matchIndex();
     }
 
-    /** True if a majority has responded within the election timeout (thesis §6.2). */
+    /** Returns whether a majority has responded within the election timeout (thesis §6.2). */
     boolean isQuorumActive() {
         return state.membership().hasQuorum(voter -> {
             Progress progress = peers.get(voter);

@@ -24,17 +24,20 @@ abstract sealed class Role permits Follower, Candidate, Leader {
 
     abstract RoleName name();
 
-    /** The leader of the current term, 0 if unknown. */
+    /** Returns the leader of the current term, 0 if unknown. */
     long leader() {
         return 0;
     }
 
-    /** Leader stickiness: true if a leader was in contact within the minimum election timeout (§6, thesis §4.2.3). */
+    /**
+     * Returns whether a leader was in contact within the minimum election timeout (leader stickiness; §6, thesis
+     * §4.2.3).
+     */
     boolean hasCurrentLeader() {
         return false;
     }
 
-    /** The last pre-vote request that was ignored because of the current leader; null if there is none. */
+    /** Returns the last pre-vote request that was ignored because of the current leader; null if there is none. */
     @Nullable
     RequestVote ignoredPreVote() {
         return null;
@@ -45,12 +48,12 @@ abstract sealed class Role permits Follower, Candidate, Leader {
     /** Handles a message of the current term, a pre-vote request, or a granted pre-vote. */
     abstract Role receive(Message message);
 
-    /** Called when entries, a term or a vote have become durable. */
+    /** Returns the next role after entries, a term or a vote have become durable. */
     Role onPersisted() {
         return this;
     }
 
-    /** Called after a conf change or a snapshot is applied. */
+    /** Returns the next role after a conf change or a snapshot is applied. */
     abstract Role onMembershipChanged();
 
     /** Drops the proposal, unless the role knows a leader. */
@@ -63,10 +66,10 @@ abstract sealed class Role permits Follower, Candidate, Leader {
         state.report(new Effect.ReadDropped(readId));
     }
 
-    /** Called when this role is replaced. Fails the requests that only this role could have completed. */
+    /** Fails the requests that only this role could have completed, because another role replaces it. */
     void onExit() {}
 
-    /** §5.2: starts an election, with a pre-vote if so configured (thesis §9.6). */
+    /** Starts an election (§5.2), with a pre-vote if so configured (thesis §9.6). */
     Role campaign() {
         if (!state.mayCampaign() || state.isCampaignPostponed()) {
             return this;
@@ -86,7 +89,7 @@ abstract sealed class Role permits Follower, Candidate, Leader {
         }
     }
 
-    /** Called after a snapshot is installed, which a follower acknowledges to its leader. */
+    /** Lets a follower acknowledge an installed snapshot to its leader. */
     void onSnapshotInstalled() {}
 
     void drop(DropReason reason, List<Payload> payloads) {

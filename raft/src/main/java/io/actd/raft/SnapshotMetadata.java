@@ -11,7 +11,7 @@ public record SnapshotMetadata(long index, long term, Membership membership) {
     /** Stands for the empty store, before the first entry. */
     public static final SnapshotMetadata NONE = new SnapshotMetadata(0, 0, Membership.EMPTY);
 
-    /** Id of the last included entry. */
+    /** Returns the ID of the last included entry. */
     public EntryId id() {
         return new EntryId(term, index);
     }
