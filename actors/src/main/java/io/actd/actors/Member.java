@@ -326,7 +326,7 @@ public final class Member {
         return actors;
     }
 
-    /** Spec OP-101. */
+    /** Has the store compared with those of the peers before the member serves (spec OP-101). */
     private Behavior<Command> checkStore(MemberActors actors) {
         var replyTo = context.messageAdapter(Boolean.class, StoreChecked::new);
         actors.corruptionChecker.tell(new CorruptionChecker.CheckBeforeServing(replyTo));
@@ -356,7 +356,10 @@ public final class Member {
         return Behaviors.same();
     }
 
-    /** Spec OP-58. A member whose peer URLs another one has taken fails instead, so that its process can rejoin with an empty disk. */
+    /**
+     * Begins the stop of a member that has applied its own removal (spec OP-58). A member whose peer URLs another one
+     * has taken fails instead, so that its process can rejoin with an empty disk.
+     */
     private Behavior<Command> onRemoved(MemberActors actors) {
         boolean replaced = !config.reconfiguration().autoJoin()
                 && actors.facade.state().members().all().stream()
@@ -398,7 +401,10 @@ public final class Member {
         return Behaviors.stopped();
     }
 
-    /** All children have terminated by now, so none of them can write any more. After a fatal error the files may still be opening. */
+    /**
+     * Closes the files, and then reports {@link Exited}. All children have terminated by now, so none of them can write
+     * any more. After a fatal error the files may still be opening.
+     */
     private Behavior<Command> closeFiles() {
         if (running != null) running.onStopped();
         var exited = new Exited(exitCause);

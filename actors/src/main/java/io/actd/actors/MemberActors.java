@@ -218,7 +218,10 @@ final class MemberActors {
         guardian.tell(new Member.Published());
     }
 
-    /** Called on the applier's thread. The calls that it completes next must already see the new status. */
+    /**
+     * Publishes the fault of the store, or its end, on the applier's thread. The calls that it completes next must
+     * already see the new status.
+     */
     private void onStoreChanged(@Nullable Problem fault) {
         facade.publishStoreFault(fault);
         guardian.tell(new Member.StoreChanged());
@@ -274,7 +277,7 @@ final class MemberActors {
                 peerList);
     }
 
-    /** Called on the Raft node's thread. */
+    /** Publishes Raft's status, and reports a change of the leader, term or role. Runs on the Raft node's thread. */
     private void onStatus(RaftStatus status) {
         var before = facade.status();
         if (before.leader() != status.leader() || before.term() != status.term())
@@ -308,7 +311,10 @@ final class MemberActors {
         announcesLeaving = true;
     }
 
-    /** Called when all actors have stopped, so that no message to a peer can follow the announcement. */
+    /**
+     * Fails the pending proposals, and after a graceful stop tells the peers that this member leaves. Called when all
+     * actors have stopped, so that no message to a peer can follow the announcement.
+     */
     void onStopped() {
         facade.close();
         if (!announcesLeaving) return;

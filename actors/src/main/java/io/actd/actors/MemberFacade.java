@@ -156,7 +156,10 @@ final class MemberFacade implements MemberApi {
         storeFault = fault;
     }
 
-    /** Any thread may find the store corrupt, and nothing may be served from it while the applier has not heard of that. */
+    /**
+     * Returns the published status with the current fault of the store. Any thread may find the store corrupt, and
+     * nothing may be served from it while the applier has not heard of that.
+     */
     @Override
     public ServiceStatus serviceStatus() {
         var published = Objects.requireNonNull(serviceStatus.get());
@@ -187,7 +190,7 @@ final class MemberFacade implements MemberApi {
         fitnessListeners.add(listener);
     }
 
-    /** Fails all pending and future requests. */
+    /** Fails the pending proposals, and all later proposals and reads, with {@link EtcdError#STOPPED}. */
     void close() {
         closed = true;
         pending.rejectAll(EtcdError.STOPPED);
@@ -213,6 +216,8 @@ final class MemberFacade implements MemberApi {
     }
 
     /**
+     * Passes a proposal to the Raft node, or fails it if the cluster does not allow its feature.
+     *
      * @param retryable the command if it may be proposed again; null if only this attempt may append it
      */
     private void submit(
@@ -294,7 +299,10 @@ final class MemberFacade implements MemberApi {
         return ask(actors().raftNode, replyTo -> new RaftNode.FindReplicas(index, replyTo));
     }
 
-    /** Pekko reports an actor that has already terminated as a timeout. */
+    /**
+     * Asks an actor, and turns a failure into {@link EtcdError#STOPPED}. Pekko reports an actor that has already
+     * terminated as a timeout.
+     */
     private <M, R> CompletionStage<R> ask(ActorRef<M> actor, Function<ActorRef<R>, M> request) {
         return Ask.ask(actor, request, ASK_TIMEOUT, scheduler).exceptionally(timeout -> {
             throw new RequestException(EtcdError.STOPPED);
@@ -339,7 +347,10 @@ final class MemberFacade implements MemberApi {
             take().reject(error);
         }
 
-        /** The batch refers to this object until its last read has run, and must not keep the responses in memory. */
+        /**
+         * Returns the task, forgets it, and stops counting it. The batch refers to this object until its last read has
+         * run, and must not keep the responses in memory.
+         */
         private ReadTask take() {
             var taken = Objects.requireNonNull(task);
             task = null;

@@ -79,7 +79,12 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
         }
     }
 
-    /** Only the identity file has the incarnation. A member that made up a new one would be rejected by its peers forever. */
+    /**
+     * Checks that a member with peers still has its identity file. Only the identity file has the incarnation. A member
+     * that made up a new one would be rejected by its peers forever.
+     *
+     * @throws LogRollbackException if the file is missing
+     */
     private static void requireIdentity(Disk disk, Path walDir) {
         var file = DiskIdentity.file(walDir);
         if (disk.exists(file)) return;

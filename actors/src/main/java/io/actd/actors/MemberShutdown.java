@@ -40,7 +40,7 @@ record MemberShutdown(
         return Behaviors.setup(context -> handOver(() -> awaitWal(member.state().appliedIndex(), 0)));
     }
 
-    /** Only waits. */
+    /** Returns a step that does nothing, and stops after this time. */
     static Behavior<Done> delay(Duration time) {
         return Behaviors.withTimers(timers -> {
             timers.startSingleTimer(Done.getInstance(), time);
@@ -58,7 +58,10 @@ record MemberShutdown(
         return after(LeadershipHandover.create(member, config, handover), next);
     }
 
-    /** The member may have acknowledged writes that its WAL lacks (ADR 24), and its disk may be the only one that survives. */
+    /**
+     * Waits, for a limited time, until the WAL has synced this index. The member may have acknowledged writes that its
+     * WAL lacks (ADR 24), and its disk may be the only one that survives.
+     */
     private Behavior<Done> awaitWal(long index, int checks) {
         if (member.state().persistedIndex() >= index || checks == MAX_WAL_CHECKS) return Behaviors.stopped();
         if (checks == 0) log.info("waiting for the WAL to sync the applied entries");

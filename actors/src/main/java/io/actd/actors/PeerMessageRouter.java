@@ -94,8 +94,8 @@ final class PeerMessageRouter implements PeerListener {
     }
 
     /**
-     * A member that cannot take more entries ignores heartbeats too, so that the leader neither sends nor retains entries
-     * for it. It still votes, but cannot win an election.
+     * Returns whether to pass a message to Raft. A member that cannot take more entries ignores heartbeats too, so that
+     * the leader neither sends nor retains entries for it. It still votes, but cannot win an election.
      */
     private boolean accepts(Message message) {
         var fitness = member.serviceStatus().fitness();

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** One membership change (spec cluster.md), replicated as an etcd conf change. */
 public sealed interface MemberChange {
-    /** Id of the affected member. */
+    /** Returns the ID of the affected member. */
     long memberId();
 
     /**

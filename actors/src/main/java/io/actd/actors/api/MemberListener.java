@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
  */
 @FunctionalInterface
 public interface MemberListener {
+    /** Handles an event on the thread that caused it. */
     void onEvent(MemberEvent event);
 
     /**

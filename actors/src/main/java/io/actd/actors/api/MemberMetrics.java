@@ -10,6 +10,7 @@ public interface MemberMetrics extends WalMetrics, MemberListener {
     @Override
     default void onEvent(MemberEvent event) {}
 
+    /** Records the duration of one flush of the store. */
     default void backendCommit(long nanos) {}
 
     /**
@@ -36,10 +37,12 @@ public interface MemberMetrics extends WalMetrics, MemberListener {
     /** Adds an amount, which must not be negative, to a counter. */
     default void count(MemberCounter counter, long amount) {}
 
+    /** Counts a batch of reads that has waited more than half a second for its read index. */
     default void slowReadIndex() {}
 
     default void leaseGranted(long ttlSeconds) {}
 
+    /** Records the current numbers of watches, of the unsynced ones among them, and of watch streams. */
     default void watchers(int watchers, int slowWatchers, int streams) {}
 
     /** Records one batch of a compaction: the records that it deleted, and its duration. */

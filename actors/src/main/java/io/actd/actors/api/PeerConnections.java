@@ -37,6 +37,7 @@ public final class PeerConnections {
         this.idleTimeoutNanos = idleTimeout.toNanos();
     }
 
+    /** Records that a message of any kind has arrived from this peer, which therefore counts as connected. */
     public void recordMessage(long peer) {
         long now = clock.nanoTime();
         var previous = byPeer.get(peer);
@@ -61,7 +62,10 @@ public final class PeerConnections {
         heartbeatResponseNanos.put(peer, clock.nanoTime());
     }
 
-    /** Returns {@link Long#MAX_VALUE} if this peer has never responded to a heartbeat of this process. */
+    /**
+     * Returns the time since this peer last responded to a heartbeat of this process; {@link Long#MAX_VALUE} if it
+     * never has.
+     */
     public long nanosSinceHeartbeatResponse(long peer) {
         var last = heartbeatResponseNanos.get(peer);
         return last == null ? Long.MAX_VALUE : clock.nanoTime() - last;
@@ -78,7 +82,10 @@ public final class PeerConnections {
         versions.put(peer, version);
     }
 
-    /** Null if the peer has announced no version, or is disconnected and so may return with an older one. */
+    /**
+     * Returns the version that a peer has announced. It is null if there is none, or if the peer is disconnected and so
+     * may return with an older one.
+     */
     public @Nullable ServerVersion versionOf(long peer) {
         return isConnected(peer) ? versions.get(peer) : null;
     }
@@ -90,12 +97,15 @@ public final class PeerConnections {
         heartbeatResponseNanos.keySet().retainAll(peers);
     }
 
-    /** Whether a message from this peer has arrived within the idle timeout and it has not shut down since. */
+    /** Returns whether a message from this peer has arrived within the idle timeout and it has not shut down since. */
     public boolean isConnected(long peer) {
         return connectedNanos(peer) >= 0;
     }
 
-    /** How long this peer has been connected without interruption, in nanoseconds; negative if it is not connected. */
+    /**
+     * Returns how long this peer has been connected without interruption, in nanoseconds; negative if it is not
+     * connected.
+     */
     public long connectedNanos(long peer) {
         var known = byPeer.get(peer);
         long now = clock.nanoTime();
@@ -107,7 +117,7 @@ public final class PeerConnections {
         return now - known.lastNanos() > idleTimeoutNanos;
     }
 
-    /** How often this peer has disconnected, including a current disconnection. */
+    /** Returns how often this peer has disconnected, including a current disconnection. */
     public long disconnects(long peer) {
         var known = byPeer.get(peer);
         if (known == null) return 0;

@@ -26,10 +26,15 @@ public interface ProposalApi {
     }
 
     /**
-     * Proposes a command and responds when it is applied locally. Fails immediately if too many commands are pending, or if
-     * the cluster does not allow the {@link CommandPayload#feature feature} of the command yet.
-     * Fails with a timeout error after the request timeout (spec OP-61), although the command may still
-     * be applied later (P-8).
+     * Proposes a command, and completes the callback with its result when this member has applied it. Does not block.
+     *
+     * <p>The command has had no effect if it fails with {@code NOT_CAPABLE}, because the cluster does not allow its
+     * {@link CommandPayload#feature feature} yet, or with {@code TOO_MANY_REQUESTS}, because too many commands are
+     * pending here or on the leader. The same holds for {@code PROPOSAL_DROPPED}, and for {@code DEADLINE_EXCEEDED},
+     * which means that no leader was known.
+     *
+     * <p>The outcome is unknown after {@code STOPPED}, {@code TIMEOUT}, {@code TIMEOUT_LEADER_FAIL} and
+     * {@code TIMEOUT_CONNECTION_LOST} (spec OP-61, P-8).
      */
     void propose(CommandPayload command, ResponseCallback callback);
 

@@ -14,12 +14,12 @@ public record RaftStatus(RoleName role, long leader, long term, long commitIndex
     /** The status until the WAL is recovered. */
     public static final RaftStatus STARTING = new RaftStatus(RoleName.FOLLOWER, 0, 0, 0);
 
-    /** Whether this member believes that it is the leader; a later term may already exist. */
+    /** Returns whether this member believes that it is the leader; a later term may already exist. */
     public boolean isLeader() {
         return role == RoleName.LEADER;
     }
 
-    /** Whether this member knows a leader, which may be itself. */
+    /** Returns whether this member knows a leader, which may be itself. */
     public boolean hasLeader() {
         return leader != 0;
     }

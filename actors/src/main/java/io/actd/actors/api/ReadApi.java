@@ -11,24 +11,29 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives access to the member's IDs, its Raft status and its applied state. Thread-safe. */
 public interface ReadApi {
-    /** The applied state: serializable reads may use it at any time. */
+    /** Returns the applied state: serializable reads may use it at any time. */
     StateMachine state();
 
-    /** Runs the task once everything committed before this call is applied locally (spec RG-1, RG-3). */
+    /**
+     * Runs the task once everything committed before this call is applied locally (spec RG-1, RG-3). The task is
+     * rejected with {@link EtcdError#TOO_MANY_REQUESTS} if too many reads are waiting, with {@link EtcdError#TIMEOUT}
+     * if no leader confirms it within the request timeout, and with {@link EtcdError#STOPPED} if the member has already
+     * stopped.
+     */
     void linearizableRead(ReadTask task);
 
-    /** Whether this member is a learner, according to the applied state. */
+    /** Returns whether this member is a learner, according to the applied state. */
     default boolean isLearner() {
         var learners = state().membership().learners();
         return !learners.isEmpty() && learners.contains(memberId());
     }
 
-    /** Whether this member is a learner that serves all requests. */
+    /** Returns whether this member is a learner that serves all requests. */
     default boolean isReplica() {
         return state().members().isReplica(memberId());
     }
 
-    /** Whether this member is a learner that rejects most requests, as in etcd (spec M-14). */
+    /** Returns whether this member is a learner that rejects most requests, as in etcd (spec M-14). */
     default boolean isManualLearner() {
         return isLearner() && !state().members().rules().hasReplicas();
     }
@@ -44,10 +49,10 @@ public interface ReadApi {
     /** Runs {@code listener}, which must not block, whenever the {@link Fitness} of this member has changed. */
     default void onFitnessChanged(Runnable listener) {}
 
-    /** The executor for blocking reads, such as hashes and MVCC history. */
+    /** Returns the executor for blocking reads, such as hashes and MVCC history. */
     Executor blockingExecutor();
 
-    /** This member's memory budgets. Reserve from them before buffering data for a client. */
+    /** Returns this member's memory budgets. Reserve from them before buffering data for a client. */
     MemoryBudgets memory();
 
     /**
@@ -63,6 +68,7 @@ public interface ReadApi {
 
     long clusterId();
 
+    /** Returns the status that the Raft node has last published, which may be out of date already. */
     RaftStatus status();
 
     /** Returns a response header with the given revision and this member's ids and term (spec H-1). */

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 /** Receives the outcome of a request. Called once, on any thread; must neither block nor throw. */
 @FunctionalInterface
 public interface ResponseCallback {
+    /** Receives the response or the error. It may run before the method that took this callback has returned. */
     void complete(Outcome outcome);
 
     /** Makes a request with a new callback, and returns its response. The future fails with {@link RequestException}. */
@@ -26,13 +27,16 @@ public interface ResponseCallback {
         return response;
     }
 
-    /** Called first if this member has applied the command, with the time that the applier spent on it, in nanoseconds. */
+    /**
+     * Reports the nanoseconds that the applier spent on the command. It precedes the outcome if this member has applied
+     * the command.
+     */
     default void onApplied(long applyNanos) {}
 
     /**
-     * Called instead of {@link #complete} if the response contains key-values that have yet to be read from the store.
-     * Runs on the applier's thread directly after the command. By default, reads a small response immediately and drops
-     * a large one.
+     * Takes a response whose key-values have yet to be read from the store, in place of {@link #complete}. Runs on the
+     * applier's thread directly after the command. By default, reads a small response immediately and drops a large
+     * one.
      *
      * @return the action that completes the request, which the applier runs after it has published the command's events
      */

@@ -7,14 +7,20 @@ package io.actd.actors.api;
 public interface SnapshotMetrics {
     SnapshotMetrics NONE = new SnapshotMetrics() {};
 
-    /** Followed by either {@link #onSendSucceeded} or {@link #onSendFailed}. */
+    /**
+     * Records that a transfer to a peer has begun. Followed by either {@link #onSendSucceeded} or
+     * {@link #onSendFailed}.
+     */
     default void onSendStarted(long peer) {}
 
     default void onSendSucceeded(long peer, long nanos) {}
 
     default void onSendFailed(long peer) {}
 
-    /** Followed by either {@link #onReceiveSucceeded} or {@link #onReceiveFailed}. */
+    /**
+     * Records that a transfer from a peer has begun. Followed by either {@link #onReceiveSucceeded} or
+     * {@link #onReceiveFailed}.
+     */
     default void onReceiveStarted(long peer) {}
 
     /**

@@ -205,7 +205,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
         return this;
     }
 
-    /** The behavior while the store has no key index. */
+    /** Returns the behavior while the store has no key index. */
     private Behavior<Command> awaitingInstall() {
         return Behaviors.receiveMessage(command -> {
             switch (command) {
@@ -345,7 +345,10 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
         return applied;
     }
 
-    /** Only the member whose client is waiting reads the response's key-values. */
+    /**
+     * Adds the action that completes the request of an applied command, if it is pending here. Only the member whose
+     * client is waiting reads the response's key-values.
+     */
     private void prepareResponse(ApplyResult applied, long applyNanos, List<Runnable> completions) {
         var outcome = applied.outcome();
         var callback = outcome == null ? null : pending.remove(applied.requestId());
@@ -380,7 +383,10 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
         log.atInfo().addKeyValue("snapshot-index", state.appliedIndex()).log("applied snapshot"); // spec OP-89
     }
 
-    /** The snapshot has the results of the commands to which clients have attached a request ID. */
+    /**
+     * Completes the pending requests whose results an installed snapshot has, and reports those that may have lost
+     * theirs. The snapshot has the results of the commands to which clients have attached a request ID.
+     */
     private void respondFromSnapshot() {
         List<Runnable> completions = new ArrayList<>();
         List<Long> unanswered = new ArrayList<>();

@@ -97,7 +97,7 @@ public final class PendingResponses {
         if (pending != null) pending.term = term;
     }
 
-    /** Whether this request is pending and its command was last submitted in {@code term}. */
+    /** Returns whether this request is pending and its command was last submitted in {@code term}. */
     public boolean isProposedIn(long term, long requestId) {
         var pending = byRequestId.get(requestId);
         return pending != null && pending.term == term;
@@ -175,7 +175,7 @@ public final class PendingResponses {
         for (var requestId : byRequestId.keySet()) complete(requestId, Outcome.failure(error));
     }
 
-    /** The number of pending requests. */
+    /** Returns the number of pending requests. */
     public int size() {
         return size.get();
     }

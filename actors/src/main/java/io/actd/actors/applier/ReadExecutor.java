@@ -14,7 +14,10 @@ public record ReadExecutor(Executor executor) {
         for (var batch : Lists.partition(reads, READS_PER_TASK)) executor.execute(() -> run(batch));
     }
 
-    /** If a read throws, which it must not, the dispatcher reports the error and the remaining reads still run. */
+    /**
+     * Runs the reads in order on this thread. If a read throws, which it must not, the dispatcher reports the error and
+     * the remaining reads still run.
+     */
     private void run(List<ReadTask> reads) {
         int next = 0;
         try {

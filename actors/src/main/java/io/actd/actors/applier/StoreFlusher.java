@@ -303,7 +303,10 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
         }
     }
 
-    /** The estimate begins with the first record, because a compaction may first wait for reads. */
+    /**
+     * Adds records to the logged progress of a compaction. The estimate begins with the first record, because a
+     * compaction may first wait for reads.
+     */
     private void reportProgress(PhysicalCompaction compaction, long records) {
         if (progress == null) {
             var label = "compacting at revision " + compaction.revision();
@@ -318,8 +321,8 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
     }
 
     /**
-     * The engine reclaims removed records late, and they count towards the quota. A separate task frees them, so that
-     * flushes continue.
+     * Starts a defragmentation if the store has too much garbage. The engine reclaims removed records late, and they
+     * count towards the quota. A separate task frees them, so that flushes continue.
      */
     private void defragmentIfNeeded() {
         var space = state.store().space();
@@ -329,7 +332,10 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
         else if (space.isFragmented(outOfSpace)) defragment(outOfSpace || state.exceedsQuota(space.sizeBytes()));
     }
 
-    /** Records such as those of revoked leases are deleted without a compaction, but a client could fill a small space quota with them. */
+    /**
+     * Starts a defragmentation if the store wastes too much space. Records such as those of revoked leases are deleted
+     * without a compaction, but a client could fill a small space quota with them.
+     */
     private void defragmentIfWasted() {
         long maxBytes = state.store().space().maxWastedBytes();
         if (maxBytes > MAX_ENGINE_WASTE_BYTES || run != null || defragmenting) return;

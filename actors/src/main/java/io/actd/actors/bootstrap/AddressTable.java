@@ -86,7 +86,10 @@ final class AddressTable {
                 .isEmpty();
     }
 
-    /** Returns false, and does nothing, if a request to this address is in flight. */
+    /**
+     * Marks a request to this address as in flight. Returns false instead if one already is, or if the address is
+     * unknown.
+     */
     boolean beginRequest(String address) {
         var entry = entries.get(address);
         if (entry == null || entry.inFlight) return false;

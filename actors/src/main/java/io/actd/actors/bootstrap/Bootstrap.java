@@ -88,12 +88,16 @@ final class Bootstrap {
         return initial;
     }
 
-    /** See {@link BootstrapProtocol#round}. */
+    /** Returns the current {@link BootstrapProtocol#round}. */
     int round() {
         return protocol.round();
     }
 
-    /** @param confirm false to withhold the proposal, without which no peer can bootstrap */
+    /**
+     * Returns what this process tells the other initial members about its bootstrap.
+     *
+     * @param confirm false to withhold the proposal, without which no peer can bootstrap
+     */
     BootstrappingMember response(boolean confirm) {
         var own = protocol.response().toBuilder().setDisk(disk);
         return (confirm ? own : own.clearProposal()).build();
@@ -120,7 +124,7 @@ final class Bootstrap {
                 .toList();
     }
 
-    /** See {@link Joining#resumesBootstrapOf}. */
+    /** Returns whether this is an initial member, and all disks known so far are initial disks of that incarnation. */
     boolean resumes(Incarnation incarnation) {
         return initial && incarnation.initialDisks().entrySet().containsAll(disks.entrySet());
     }

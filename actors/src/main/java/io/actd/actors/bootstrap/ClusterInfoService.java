@@ -64,7 +64,10 @@ public final class ClusterInfoService {
         else replace(member, memberId, disk);
     }
 
-    /** One replacement at a time: a rejected proposal would only fill the log. */
+    /**
+     * Returns whether a member other than {@code lost} is a replacement that awaits its promotion. A second replacement
+     * would be rejected, and its proposal would only fill the log.
+     */
     public static boolean isReplacingOther(ClusterTable table, long lost) {
         return table.all().stream().anyMatch(other -> other.getID() != lost && table.isAutoPromote(other.getID()));
     }

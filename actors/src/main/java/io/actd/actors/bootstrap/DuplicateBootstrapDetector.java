@@ -50,7 +50,10 @@ public record DuplicateBootstrapDetector(
                 : ifRecovered(other);
     }
 
-    /** The survivor of a recovery may have been started after the empty members, but it has the older data. */
+    /**
+     * Returns {@link Evidence#STALE_PEER} if the other cluster stems from a recovery, and otherwise no evidence. The
+     * survivor of a recovery may have been started after the empty members, but it has the older data.
+     */
     public static Evidence ifRecovered(ClusterDescription other) {
         return other.incarnation().isRecovered() ? Evidence.STALE_PEER : Evidence.NONE;
     }
@@ -61,7 +64,10 @@ public record DuplicateBootstrapDetector(
         return response.getHasLeader() || ranDuringBootstrap ? Evidence.LIVE_CLUSTER : Evidence.STALE_PEER;
     }
 
-    /** A newer incarnation that merely added this member's URLs, and in which it never ran, has no claim to them. */
+    /**
+     * Returns whether a member of the other cluster had this member's peer URLs before it. A newer incarnation that
+     * merely added this member's URLs, and in which it never ran, has no claim to them.
+     */
     private boolean isPredecessor(Member member, ClusterDescription other) {
         return peerUrls.equals(Set.copyOf(member.getPeerURLsList()))
                 && (other.diskStatus(member, disk) == DiskStatus.MISMATCH

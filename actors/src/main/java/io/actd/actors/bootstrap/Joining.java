@@ -60,7 +60,7 @@ public final class Joining implements StartState {
         return disk;
     }
 
-    /** Returns null on a first start; otherwise see {@link StartProtocol#rejoin}. */
+    /** Returns the incarnation ID that was passed to {@link StartProtocol#rejoin}, or null on a first start. */
     public @Nullable Long formerIncarnationId() {
         return formerIncarnationId;
     }
@@ -95,7 +95,10 @@ public final class Joining implements StartState {
         if (context.isConfigured(query.address())) peers.onConnected(query.address());
     }
 
-    /** Any server may run at a URL that another process advertises by mistake, so only a configured address is waited for. */
+    /**
+     * Records that an address has timed out or is unreachable. Any server may run at a URL that another process
+     * advertises by mistake, so only a configured address is waited for.
+     */
     @Override
     public void onFailure(Query query, boolean connected) {
         if (connected && context.isConfigured(query.address())) peers.onTimeout(query.address());

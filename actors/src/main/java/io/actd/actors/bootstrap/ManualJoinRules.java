@@ -69,7 +69,11 @@ final class ManualJoinRules implements JoinRules {
                         + MemberIds.hex(clusterId);
     }
 
-    /** A restore with different flags changes the cluster ID. So a foreign cluster that may have this member's URLs may hold the real data. */
+    /**
+     * Returns the responder's incarnation ID, or 0 for a foreign cluster that does not list this member. A restore with
+     * different flags changes the cluster ID. So a foreign cluster that may have this member's URLs may hold the real
+     * data.
+     */
     @Override
     public long incarnationId(String address, ClusterInfoResponse response) {
         boolean competes = whyForeign(address, response) == null
@@ -136,7 +140,10 @@ final class ManualJoinRules implements JoinRules {
                 + own.getName() + " --peer-urls=" + String.join(",", own.getPeerURLsList()) + "\", and start it again";
     }
 
-    /** One member may only lag, so this process is not a member only if no response lists it. */
+    /**
+     * Stops the start, or records why it waits, if the cluster has no member with this one's peer URLs. One member may
+     * only lag, so this process is not a member only if no response lists it.
+     */
     @Override
     public void checkRejected() {
         var described = Maps.filterEntries(
@@ -193,7 +200,7 @@ final class ManualJoinRules implements JoinRules {
                 .orElse(null);
     }
 
-    /** Returns false. */
+    /** Stops the start for this reason, and returns false. */
     private boolean reject(String reason) {
         context.emit(new Stop(Stop.Cause.REJECTED, reason));
         return false;

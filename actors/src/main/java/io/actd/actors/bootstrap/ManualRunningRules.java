@@ -14,7 +14,8 @@ record ManualRunningRules(StartContext context, ManualMode mode, long memberId) 
     }
 
     /**
-     * A member that has a leader learns of its removal from the log. One without a leader also believes a peer that was restarted
+     * Returns how this member stops after a peer has reported its removal, or null to ignore the report. A member that
+     * has a leader learns of its removal from the log. One without a leader also believes a peer that was restarted
      * with {@code --force-new-cluster}, but not a copy at an unknown address that was started in that way.
      */
     @Override
@@ -36,7 +37,10 @@ record ManualRunningRules(StartContext context, ManualMode mode, long memberId) 
                         .anyMatch(other -> own.equals(Set.copyOf(other.getPeerURLsList())));
     }
 
-    /** Every initial member took part in the bootstrap. If one of them now has another incarnation, its disk is at fault. */
+    /**
+     * Weighs the response, unless it comes from the address of a member. Every initial member took part in the
+     * bootstrap. If one of them now has another incarnation, its disk is at fault.
+     */
     @Override
     public Evidence evidence(
             DuplicateBootstrapDetector detector, LocalMember member, String address, ClusterInfoResponse response) {

@@ -35,7 +35,11 @@ public final class PeerIncarnations {
     private final Supplier<List<String>> addresses;
     private final Map<String, Peer> peers = new TreeMap<>();
 
-    /** @param addresses supplies the current addresses of the peers; a new one is pending */
+    /**
+     * Creates a tracker to which no peer has responded yet.
+     *
+     * @param addresses supplies the current addresses of the peers; a new one is pending
+     */
     PeerIncarnations(Supplier<List<String>> addresses) {
         this.addresses = addresses;
     }

@@ -72,7 +72,7 @@ final class Running implements StartState {
         return context.now.member();
     }
 
-    /** Returns {@link Incarnation#UNKNOWN} until the member has a WAL. */
+    /** Returns this member's incarnation, which is {@link Incarnation#UNKNOWN} until it has a WAL. */
     private Incarnation incarnation() {
         var member = member();
         return member != null

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** What the states of the {@link StartProtocol} share, and the effects of the current step. */
+/** What the states of the {@link StartProtocol} share, and the effects of the current step. Not thread-safe. */
 public final class StartContext {
     /** The maximum number of peer URLs that are accepted from one process. */
     public static final int MAX_URLS = 8;

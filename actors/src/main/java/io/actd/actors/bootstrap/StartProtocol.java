@@ -191,7 +191,10 @@ public final class StartProtocol {
         dialBack(request.getDialBackUrlsList());
     }
 
-    /** These requests do not ask the receiver to dial back in turn, because that would never end. */
+    /**
+     * Learns these URLs, and sends requests to them. These requests do not ask the receiver to dial back in turn,
+     * because that would never end.
+     */
     private void dialBack(List<String> urls) {
         context.addresses.learn(urls, context.nanos()).forEach(address -> state.ask(address, false));
     }

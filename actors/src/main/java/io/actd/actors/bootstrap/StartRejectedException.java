@@ -10,6 +10,7 @@ public final class StartRejectedException extends RuntimeException {
         this.kind = stop.cause();
     }
 
+    /** Returns the cause of the rejection, which determines what the process does next. */
     public StartProtocol.Stop.Cause kind() {
         return kind;
     }

@@ -37,6 +37,6 @@ sealed interface StartState permits Joining, Running {
 
     Duration tickInterval();
 
-    /** See {@link StartProtocol#notReadyReason}. */
+    /** Returns the {@link StartProtocol#notReadyReason} in this state. */
     String notReadyReason();
 }

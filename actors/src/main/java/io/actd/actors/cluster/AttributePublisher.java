@@ -121,7 +121,10 @@ public final class AttributePublisher extends AbstractTimerBehavior<AttributePub
         return this;
     }
 
-    /** After the start, only an upgrade of the other members can bring new work. */
+    /**
+     * Schedules the next tick, at a longer interval once the member has started. After the start, only an upgrade of
+     * the other members can bring new work.
+     */
     private void scheduleTick() {
         boolean started = notified && member.state().members().version() != null;
         timers.startSingleTimer(

@@ -39,7 +39,9 @@ public final class PeerListUpdater implements Runnable {
         this.ownPeerUrls = config.self().getPeerURLsList();
     }
 
-    /** From the last membership that contained this member; the flags may differ after a restart. */
+    /**
+     * Returns this member's peer URLs in the last membership that contained it. The flags may differ after a restart.
+     */
     public List<String> ownPeerUrls() {
         return ownPeerUrls;
     }

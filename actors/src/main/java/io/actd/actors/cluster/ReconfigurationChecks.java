@@ -34,7 +34,7 @@ public record ReconfigurationChecks(long self, PeerConnections connections) {
         };
     }
 
-    /** Spec M-7 a, b: the new member is counted as down. */
+    /** Returns why a member must not be added, or null. The new member is counted as down (spec M-7 a, b). */
     private @Nullable EtcdError add(List<Member> voters, boolean learner) {
         int quorum = quorum(voters.size() + 1);
         boolean alone = voters.size() == 1;
@@ -43,7 +43,10 @@ public record ReconfigurationChecks(long self, PeerConnections connections) {
         return alone || healthy(voters) >= quorum ? null : EtcdError.UNHEALTHY;
     }
 
-    /** Spec M-7 c to e: a disconnected voter may be removed even if others are unhealthy. */
+    /**
+     * Returns why the member must not be removed, or null. A disconnected voter may be removed even if others are
+     * unhealthy (spec M-7 c to e).
+     */
     private @Nullable EtcdError remove(long memberId, List<Member> members, List<Member> voters) {
         boolean learner = members.stream().anyMatch(member -> member.getID() == memberId && member.getIsLearner());
         if (learner) return null;
@@ -53,7 +56,7 @@ public record ReconfigurationChecks(long self, PeerConnections connections) {
         return healthy(voters) - 1 >= quorum(voters.size() - 1) ? null : EtcdError.UNHEALTHY;
     }
 
-    /** Spec M-7 f. */
+    /** Returns why a learner must not be promoted, or null (spec M-7 f). */
     private static @Nullable EtcdError promote(List<Member> voters) {
         return 1 + started(voters) >= quorum(voters.size() + 1) ? null : EtcdError.NOT_ENOUGH_STARTED;
     }
@@ -62,7 +65,7 @@ public record ReconfigurationChecks(long self, PeerConnections connections) {
         return voters / 2 + 1;
     }
 
-    /** Spec M-2: counts the members that have published their attributes. */
+    /** Counts the members that have published their attributes (spec M-2). */
     private static int started(List<Member> members) {
         return (int)
                 members.stream().filter(member -> !member.getName().isEmpty()).count();

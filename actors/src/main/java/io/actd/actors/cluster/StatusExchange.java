@@ -65,7 +65,10 @@ public final class StatusExchange {
                 .build();
     }
 
-    /** The member's alarm says more than a problem with which it still serves. */
+    /**
+     * Returns the problem that operators see for this member; empty if it has none. The member's alarm says more than a
+     * problem with which it still serves.
+     */
     private String describe(Fitness fitness, @Nullable Problem fault) {
         if (fitness.has(Problem.DAMAGED_TABLE)) return Problem.DAMAGED_TABLE.text();
         var text = fault == null ? "" : (fault.isSlowness() ? "degraded, because " : "") + fitness.describe(fault);

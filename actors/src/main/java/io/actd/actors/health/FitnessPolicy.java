@@ -155,7 +155,10 @@ public final class FitnessPolicy {
         return leaderless;
     }
 
-    /** A shortage lasts until there is room to spare. During an alarm the store does not grow, so the member serves. */
+    /**
+     * Decides which shortages of disk space, heap and quota count as problems. A shortage lasts until there is room to
+     * spare. During an alarm the store does not grow, so the member serves.
+     */
     private void judgeSpace(boolean dispensable) {
         if (had(LOW_DISK) && own.space().missingBytes() > 0) problems.add(LOW_DISK);
         if ((own.alarmed() && isVoter) || !(dispensable || had(FULL_DISK))) problems.remove(FULL_DISK);
@@ -167,7 +170,10 @@ public final class FitnessPolicy {
         }
     }
 
-    /** A long command stalls all members, and one that is busy with it will soon continue. */
+    /**
+     * Drops a measured stall, lag or hang unless it has lasted long enough, given how the peers fare. A long command
+     * stalls all members, and one that is busy with it will soon continue.
+     */
     private void judgeProgress() {
         long applied = peers.own().measured().getAppliedIndex();
         Predicate<HealthReport> ahead = peer -> peer.serves() && peer.measured().getAppliedIndex() > applied;
@@ -183,7 +189,10 @@ public final class FitnessPolicy {
         if (!had(HUNG) && blocked < (alone ? HUNG_AFTER : ALL_HUNG_AFTER)) problems.remove(HUNG);
     }
 
-    /** The others may be slower for a member that is degraded already, because they have got its clients. */
+    /**
+     * Adds a slow CPU or store to the problems if this member stays much slower than a quorum of its peers. The others
+     * may be slower for a member that is degraded already, because they have got its clients.
+     */
     private void judgeSpeed() {
         var degraded = previous.fitness().find(problem -> problem == SLOW_CPU || problem == SLOW_STORE);
         long well = peers.count(peer -> peer.isWell()
@@ -200,7 +209,10 @@ public final class FitnessPolicy {
         }
     }
 
-    /** Returns 1 for the delays of a degraded member. A slow WAL delays no client, and neither need distant peers. */
+    /**
+     * Returns how severe the delays in a report are, on a scale where 1 is a degraded member. A slow WAL delays no
+     * client, and neither need distant peers.
+     */
     private double severity(HealthReport report) {
         return Math.max(
                 report.measured().getCpuMillis() / (4.0 * peers.marginMillis()),
@@ -222,7 +234,10 @@ public final class FitnessPolicy {
         return due ? new Handover(reasons.keySet(), reasons.firstEntry().getValue()) : null;
     }
 
-    /** The disks of a member that the cluster can do without do not count. */
+    /**
+     * Decides whether to raise or clear the NOSPACE alarm. The disks of a member that the cluster can do without do not
+     * count.
+     */
     private Alarm alarm(boolean dispensable) {
         var space = own.space();
         if (own.role() == Role.REPLICA || problems.contains(FULL_DISK)) return Alarm.KEEP;
@@ -234,8 +249,9 @@ public final class FitnessPolicy {
     }
 
     /**
-     * A report counts only if it was sent after this member began to announce its damage. Of several members that find
-     * damage at once, the last one therefore keeps its store.
+     * Decides whether to replace a damaged store, which needs a peer that reports an intact one. A report counts only
+     * if it was sent after this member began to announce its damage. Of several members that find damage at once, the
+     * last one therefore keeps its store.
      */
     private Repair repair() {
         if (duration(Condition.DAMAGE_KNOWN, own.sourceIndex() >= 0) <= 0) return Repair.WAIT;

@@ -53,7 +53,10 @@ final class LeaseClock {
         return now;
     }
 
-    /** A tick that is late by more than half reveals a pause. Repeated ones count as a tick, so that leases expire. */
+    /**
+     * Adds the time that has passed, unless the process was paused. A tick that is late by more than half reveals a
+     * pause. Repeated ones count as a tick, so that leases expire.
+     */
     private void advance(long nanos, long clientNanos) {
         if (Math.min(nanos, clientNanos) <= tickNanos + tickNanos / 2) {
             elapsedNanos += nanos;

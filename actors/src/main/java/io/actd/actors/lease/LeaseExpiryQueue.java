@@ -110,7 +110,10 @@ final class LeaseExpiryQueue {
         }
     }
 
-    /** Adds one millisecond, because both the start time and the current time are rounded down. */
+    /**
+     * Returns when a lease expires. One millisecond is added, because both the start time and the current time are
+     * rounded down.
+     */
     private static long expiryOf(long now, long seconds) {
         return now + 1 + seconds * 1000;
     }
@@ -187,7 +190,10 @@ final class LeaseExpiryQueue {
         return polled;
     }
 
-    /** TTLs within a factor of two share a flow, which bounds the flows of a client. */
+    /**
+     * Returns the flow in which an expired lease waits for its revocation. TTLs within a factor of two share a flow,
+     * which bounds the flows of a client.
+     */
     private static ExpiryFlow flowOf(TrackedLease lease) {
         return new ExpiryFlow(Priority.LEASE, lease.clientHash, Long.highestOneBit(lease.ttlSeconds));
     }

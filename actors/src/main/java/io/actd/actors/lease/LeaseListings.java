@@ -33,7 +33,13 @@ public record LeaseListings(ReadApi member) {
 
     private record Expiry(long leaseId, long atMillis) {}
 
-    /** Adds the keys that are attached in the applied state (spec L-16), or throws {@link RequestException}. Takes linear time. */
+    /**
+     * Returns the response with the keys that are attached in the applied state (spec L-16). Takes linear time.
+     *
+     * @param authorize sees each key, and throws if the caller may not read it
+     * @throws io.actd.protocol.RequestException with {@link EtcdError#LEASE_LIST_TOO_LARGE} if the keys need too much
+     *     memory
+     */
     public LeaseTimeToLiveResponse withKeys(LeaseTimeToLiveResponse response, Consumer<ByteString> authorize) {
         var leases = member.state().leases();
         var withKeys = response.toBuilder();

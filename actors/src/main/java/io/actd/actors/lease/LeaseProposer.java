@@ -67,14 +67,17 @@ record LeaseProposer(ProposalApi log, ReadApi reads, ActorRef<Lessor.Command> le
         propose(term, requestFor(List.of(lease)).setLeaseCheckpoint(clear), message);
     }
 
-    /** Ignores the outcome: if a checkpoint is lost, the next round records the remaining TTL again. */
+    /**
+     * Proposes a checkpoint of remaining TTLs. Ignores the outcome: if a checkpoint is lost, the next round records the
+     * remaining TTL again.
+     */
     void checkpoint(long term, List<TrackedLease> leases) {
         var checkpoints = LeaseCheckpointRequest.newBuilder();
         for (var lease : leases) checkpoints.addCheckpoints(checkpoint(lease.id, lease.checkpointSeconds));
         log.proposeInTerm(term, command(requestFor(leases).setLeaseCheckpoint(checkpoints)), outcome -> {});
     }
 
-    /** A request that affects only these leases, and no later ones with the same IDs. */
+    /** Returns a request that affects only these leases, and no later ones with the same IDs. */
     private static InternalRaftRequest.Builder requestFor(List<TrackedLease> leases) {
         var request = InternalRaftRequest.newBuilder();
 

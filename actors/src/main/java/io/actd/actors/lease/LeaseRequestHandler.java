@@ -110,7 +110,10 @@ record LeaseRequestHandler(
         else respond(request, Math.max(0, (lease.expiresAt - leadership.nowMillis()) / 1000), lease.ttlSeconds);
     }
 
-    /** The TTL is in whole seconds, rounded down. It is 0 for a lease that is expired but not revoked, and -1 for none (spec L-8, L-16). */
+    /**
+     * Completes a TimeToLive request. The TTL is in whole seconds, rounded down. It is 0 for a lease that is expired
+     * but not revoked, and -1 for none (spec L-8, L-16).
+     */
     private void respond(Lessor.TimeToLive request, long ttlSeconds, long grantedSeconds) {
         var response = LeaseTimeToLiveResponse.newBuilder()
                 .setHeader(member.header(member.state().store().revision()))
@@ -135,8 +138,8 @@ record LeaseRequestHandler(
     }
 
     /**
-     * Returns null also for a lease whose revocation is applied but whose {@link Lessor.Changed} has not arrived, even
-     * if its ID was granted again.
+     * Returns the tracked lease with this ID, or null if there is none. Returns null also for a lease whose revocation
+     * is applied but whose {@link Lessor.Changed} has not arrived, even if its ID was granted again.
      */
     private @Nullable TrackedLease findApplied(LeaseExpiryQueue leases, long leaseId) {
         var info = member.state().leases().find(leaseId);

@@ -76,7 +76,10 @@ final class LessorLeadership {
         return leaseClock.nowMillis();
     }
 
-    /** An earlier checkpoint still holds if no renewal has cleared it, so the rounding to seconds does not add up. */
+    /**
+     * Records the deadline that an applied checkpoint implies. An earlier checkpoint still holds if no renewal has
+     * cleared it, so the rounding to seconds does not add up.
+     */
     void onCheckpointed(LeaseChange.Checkpointed change) {
         long deadline = nowMillis() + 1 + change.after().remainingSeconds() * 1000;
         Long earlier = checkpointDeadlines.remove(change.before());

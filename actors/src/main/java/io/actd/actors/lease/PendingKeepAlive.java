@@ -24,7 +24,10 @@ record PendingKeepAlive(Lessor.KeepAlive request, long headerRevision, boolean c
         return new PendingKeepAlive(request, headerRevision, true);
     }
 
-    /** Reports the granted TTL, not the remaining one (spec L-10). An unknown lease has TTL 0, so that the stream stays open (L-11). */
+    /**
+     * Completes the keep-alive with the granted TTL, not the remaining one (spec L-10). An unknown lease has TTL 0, so
+     * that the stream stays open (L-11).
+     */
     void respond(ReadApi member, long ttlSeconds) {
         var response = LeaseKeepAliveResponse.newBuilder()
                 .setHeader(member.header(headerRevision))

@@ -39,7 +39,7 @@ final class TrackedLease {
         this.grantId = grantId;
     }
 
-    /** See {@link io.actd.statemachine.lease.LeaseTable.LeaseInfo#isImplicit}. */
+    /** Returns whether the lease is {@link io.actd.statemachine.lease.LeaseTable.LeaseInfo#isImplicit implicit}. */
     boolean isImplicit() {
         return grantId == id;
     }

@@ -51,7 +51,10 @@ public final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.
      * @param periodTicks the ticks between two compactions; a failed one is repeated at the next tick
      */
     private record Schedule(String mode, Duration tick, int periodTicks, int retainedTicks, long retainedRevisions) {
-        /** Compacts every min(retention, 1 h). The ticks are rounded up, to keep a little more history rather than less. */
+        /**
+         * Returns a schedule that compacts every min(retention, 1 h). The ticks are rounded up, to keep a little more
+         * history rather than less.
+         */
         static Schedule periodic(Duration retention) {
             var tick = Comparators.min(retention, MAX_PERIOD).dividedBy(TICKS_PER_PERIOD);
             int retainedTicks = Math.toIntExact(Math.ceilDiv(retention.toNanos(), tick.toNanos()));

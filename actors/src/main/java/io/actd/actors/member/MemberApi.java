@@ -37,7 +37,8 @@ public interface MemberApi extends ProposalApi, ReadApi {
     DiskIdentity disk();
 
     /**
-     * Has the leader, which may be another member, serve a request that bypasses the log.
+     * Has the leader, which may be another member, serve a request that bypasses the log. If no leader responds in
+     * time, the request fails with {@code TIMEOUT}, or with {@code NO_LEADER} if none is known.
      *
      * @param request a {@code LeaseKeepAliveRequest} (spec L-10 to L-14), a {@code LeaseTimeToLiveRequest}, whose
      *     response has no keys (spec L-16), or a {@code MoveLeaderRequest}. It must have only its ID set, so that it is
@@ -45,7 +46,10 @@ public interface MemberApi extends ProposalApi, ReadApi {
      */
     void forward(Message.Builder request, ResponseCallback callback);
 
-    /** Lists all leases in a {@code LeaseLeasesResponse} (spec L-17). */
+    /**
+     * Lists all leases in a {@code LeaseLeasesResponse} (spec L-17). It fails with {@code LEASE_LIST_TOO_LARGE} if the
+     * list needs too much memory.
+     */
     void leases(ResponseCallback callback);
 
     /**
@@ -57,7 +61,8 @@ public interface MemberApi extends ProposalApi, ReadApi {
 
     /**
      * Transfers leadership to voter {@code to} and responds with a {@code MoveLeaderResponse} once it is the leader
-     * (spec MT-12).
+     * (spec MT-12). It fails with {@code NOT_LEADER} if this member does not lead, with {@code BAD_TRANSFEREE} if
+     * {@code to} is not a voter, and with {@code TIMEOUT_LEADER_TRANSFER} if Raft gives up the transfer.
      */
     void transferLeadership(long to, TransferReason reason, ResponseCallback callback);
 
@@ -66,7 +71,7 @@ public interface MemberApi extends ProposalApi, ReadApi {
         return CompletableFuture.completedStage(Set.of());
     }
 
-    /** The peers that are connected to this member. */
+    /** Returns the peers that are connected to this member. */
     PeerConnections connections();
 
     /** Returns what this member knows about the voters now. */

@@ -117,7 +117,10 @@ public record Voters(HealthReport own, List<Voter> others, long marginMillis) {
                 > 0;
     }
 
-    /** The sum must be longer too, so that two members with different faults do not trade the leadership. */
+    /**
+     * Returns the first delay in which one member is much slower than the other; empty if there is none. The sum must
+     * be longer too, so that two members with different faults do not trade the leadership.
+     */
     private static Optional<TransferReason> whySlower(Health one, Health other, int factor, long usualMargin) {
         long margin = isBusier(one, other) ? BUSY_MARGINS * usualMargin : usualMargin;
         if (totalMillis(one) <= totalMillis(other) + margin) return Optional.empty();

@@ -137,7 +137,10 @@ public final class FairQueue<T> {
             this.weight = weight;
         }
 
-        /** A new child must be {@link #update updated} next. */
+        /**
+         * Returns the child with this key, and creates it if there is none. A new child must be {@link #update updated}
+         * next.
+         */
         Node child(Object childKey, int childWeight) {
             var child = children.get(childKey);
             if (child != null) return child;

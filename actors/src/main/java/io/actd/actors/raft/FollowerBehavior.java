@@ -33,7 +33,10 @@ final class FollowerBehavior extends RoleBehavior {
         }
     }
 
-    /** A proposal of an earlier term is repeated once an entry of this term is applied. */
+    /**
+     * Requeues the commands of a proposal of this term that could not be sent to the leader. A proposal of an earlier
+     * term is repeated once an entry of this term is applied.
+     */
     private void onUnsent(Message.ForwardedProposal proposal) {
         if (proposal.term() == driver.status().term())
             forwarded.reclaim(proposal).forEach(driver.batcher()::defer);

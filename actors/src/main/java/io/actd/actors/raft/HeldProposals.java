@@ -26,7 +26,11 @@ final class HeldProposals {
     private final Map<Long, Deque<Held>> byFollower = new TreeMap<>();
     private long heldBytes;
 
-    /** @param mustWait whether the follower with this ID may need a snapshot */
+    /**
+     * Creates an empty queue that passes proposals on to {@code append}.
+     *
+     * @param mustWait whether the follower with this ID may need a snapshot
+     */
     HeldProposals(long maxBytes, LongPredicate mustWait, Consumer<ForwardedProposal> append) {
         this.maxBytes = maxBytes;
         this.mustWait = mustWait;

@@ -110,7 +110,10 @@ final class LeaderBehavior extends RoleBehavior {
         if (!entries.isEmpty()) senders.onAppended(entries.getFirst().index());
     }
 
-    /** Once a leader has applied an entry of its term, it has appended all unapplied entries itself. */
+    /**
+     * Returns whether a read depends only on leases that no unapplied entry changes. Once a leader has applied an entry
+     * of its term, it has appended all unapplied entries itself.
+     */
     private boolean readsUnchangedLeases(ReadTask task) {
         var state = dependencies.state();
         var leaseIds = task.leaseIds();

@@ -43,7 +43,10 @@ final class ProposalDeduplicator {
     private final Map<Long, SenderHistory> members = new HashMap<>();
     private long term;
 
-    /** Returns false if the batch must not reach the Raft core: it is a duplicate, or belongs to an earlier term. */
+    /**
+     * Records a batch that a follower has forwarded. Returns false if the batch must not reach the Raft core: it is a
+     * duplicate, or belongs to an earlier term.
+     */
     boolean accept(ForwardedProposal batch, boolean resent) {
         if (batch.term() > term) {
             term = batch.term();

@@ -201,7 +201,10 @@ final class RaftDriver {
 
     // ---- leadership
 
-    /** A single voter need not wait for an election timeout (spec OP-31). */
+    /**
+     * Starts an election if this member is the only voter and has no leader. A single voter need not wait for an
+     * election timeout (spec OP-31).
+     */
     private void campaignIfAlone() {
         if (raft().membership().isLoneVoter(dependencies.memberId()) && raft().leader() == 0) {
             feed(new Event.Campaign());

@@ -90,6 +90,6 @@ abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Com
         dependencies.peers().send(new PeerMessage.Raft(message));
     }
 
-    /** Called when another behavior takes over. */
+    /** Ends the work of this role when another behavior takes over. */
     void onExit() {}
 }

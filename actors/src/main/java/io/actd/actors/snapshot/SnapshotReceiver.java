@@ -154,7 +154,7 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
         }
     }
 
-    /** True if this snapshot need not be sent: it is applied, about to be applied, or already received. */
+    /** Returns whether this snapshot need not be sent: it is applied, about to be applied, or already received. */
     private boolean isAvailable(SnapshotMetadata metadata) {
         return isApplied(metadata)
                 || (opened != null && metadata.index() <= opened.metadata().index())
@@ -251,7 +251,10 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
                 dependencies.settings().resendAfter().dividedBy(4));
     }
 
-    /** After two idle timeouts the leader may offer another snapshot, because its store may have shrunk. */
+    /**
+     * Stops waiting for disk space if none is needed any more, and otherwise repeats the rejection of the snapshot.
+     * After two idle timeouts the leader may offer another snapshot, because its store may have shrunk.
+     */
     private void onCheckRoom(SnapshotChunk chunk) {
         if (dependencies.room().missingBytes() == 0 || isAvailable(chunk.metadata())) {
             dependencies.room().awaitedBytes = 0;
@@ -367,7 +370,7 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
         current = null;
     }
 
-    /** If the deletion fails, it is repeated after the next start. */
+    /** Deletes the received snapshots up to this index. If the deletion fails, it is repeated after the next start. */
     private void deletePendingUpTo(long index) {
         try {
             dependencies.stores().deletePendingUpTo(index);

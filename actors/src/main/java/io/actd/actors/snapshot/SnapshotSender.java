@@ -240,7 +240,10 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
         return backOff();
     }
 
-    /** A receiver without room postpones the next transfer by repeating its rejection. */
+    /**
+     * Starts or restarts the pause before the next transfer. A receiver without room postpones the next transfer by
+     * repeating its rejection.
+     */
     private Behavior<Command> backOff() {
         timers.startSingleTimer(new BackoffElapsed(), settings.resendAfter());
         return this;

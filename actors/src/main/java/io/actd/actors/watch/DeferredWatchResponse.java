@@ -41,7 +41,11 @@ public record DeferredWatchResponse(HistoryReader reader, WatchSpec spec, WatchR
         return extent.firstSub();
     }
 
-    /** The events from a position on: as many as fit into {@code maxBytes}, or a single larger one. Repeatable. */
+    /**
+     * Returns the events from a position on: as many as fit into {@code maxBytes}, or a single larger one. Repeatable.
+     *
+     * @param position {@link #start}, or the {@code next} of the previous chunk
+     */
     public Chunk read(int position, long maxBytes) {
         var span = Span.within(head.getHeader().getRevision(), position, extent.lastSub());
         var page = reader.read(span, event -> spec.fieldBytes(event, reader), maxBytes);

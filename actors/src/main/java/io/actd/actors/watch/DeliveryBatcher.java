@@ -25,7 +25,11 @@ final class DeliveryBatcher {
     private int roundsInDelay;
     private int roundsWithoutDelay;
 
-    /** @param timer sees to a call of {@link #takeDue} after this time */
+    /**
+     * Creates a batcher that delays no stream yet.
+     *
+     * @param timer sees to a call of {@link #takeDue} after this time
+     */
     DeliveryBatcher(Consumer<Duration> timer) {
         this.timer = timer;
     }
@@ -36,7 +40,9 @@ final class DeliveryBatcher {
                 && delayed.contains(stream);
     }
 
-    /** Called after these streams have got deliveries, whether delayed or not. */
+    /**
+     * Records that these streams have got deliveries, whether delayed or not. If they are many, it may start a delay.
+     */
     void onRound(Collection<WatcherGroup.Subscriber> reached) {
         if (reached.size() < MIN_STREAMS) return;
         if (!delayed.isEmpty()) {

@@ -79,7 +79,7 @@ final class KeyRangeMap<V> {
         visit(root, key, visitor);
     }
 
-    /** True if some range contains the key. */
+    /** Returns whether some range contains the key. */
     boolean covers(ByteString key) {
         return singles.containsKey(key) || covers(root, key);
     }

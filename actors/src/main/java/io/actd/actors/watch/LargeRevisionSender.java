@@ -61,7 +61,10 @@ final class LargeRevisionSender {
                         Measured::new);
     }
 
-    /** Returns false if the store has lost a revision that is partly sent. The stream must then fail. */
+    /**
+     * Continues a transfer with the result of measuring its next response. Returns false if the store has lost a
+     * revision that is partly sent. The stream must then fail.
+     */
     boolean onMeasured(Measured measured) {
         var active = Objects.requireNonNull(transfer);
         active.measuring = false;
@@ -85,7 +88,10 @@ final class LargeRevisionSender {
         return true;
     }
 
-    /** If nothing was sent, the watch returns to reading history, where it may turn out to be compacted (spec W-25, W-31). */
+    /**
+     * Handles a revision that the store no longer has, and returns false if a part of it was sent already. If nothing
+     * was sent, the watch returns to reading history, where it may turn out to be compacted (spec W-25, W-31).
+     */
     private boolean onUnreadable(Transfer active, Throwable failure) {
         var cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (!(cause instanceof ReadCompactedException || cause instanceof BackendClosedException))

@@ -33,6 +33,8 @@ final class ProgressNotifier {
     private @Nullable Runnable onDrained;
 
     /**
+     * Creates the notifier of one stream.
+     *
      * @param notifiesAll see {@link WatchResponseSink#acceptsUnrequestedProgress}
      * @param queryHub requests a call of {@link #onPublished}
      */
@@ -53,7 +55,10 @@ final class ProgressNotifier {
         return synced;
     }
 
-    /** Spec W-21: a watch that got no event for a whole interval is due for a progress notification. */
+    /**
+     * Marks the watches that are due for a progress notification, because they got no event for a whole interval (spec
+     * W-21).
+     */
     void tick() {
         boolean any = false;
         for (var watch : stream.watchers().all()) {

@@ -77,7 +77,7 @@ final class ResponseQueue {
         return busy;
     }
 
-    /** While it is paused, added responses stay in the queue. */
+    /** Pauses or resumes sending. While it is paused, added responses stay in the queue. */
     void setPaused(boolean now) {
         paused = now;
     }

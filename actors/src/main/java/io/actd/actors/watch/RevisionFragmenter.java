@@ -30,7 +30,7 @@ final class RevisionFragmenter implements AutoCloseable {
         reader.pin();
     }
 
-    /** Whether all responses were returned. */
+    /** Returns whether all responses were returned. */
     boolean isDone() {
         return rest != null && rest.isEmpty();
     }

@@ -17,7 +17,11 @@ public final class SharedEvents {
 
     /** Encodes consecutive events in the wire format of a transport. */
     public interface Encoder {
-        /** @param events at least one */
+        /**
+         * Returns the encoding of the events, which several streams may share.
+         *
+         * @param events at least one
+         */
         byte[] events(List<Event> events);
     }
 

@@ -38,13 +38,13 @@ final class UnsyncedWatchers {
         beforeLarge.remove(watch);
     }
 
-    /** The next revision of the watch has to be sent as a {@link RevisionFragmenter}. */
+    /** Queues a watch whose next revision has to be sent by a {@link RevisionFragmenter}. */
     void addLarge(Watcher watch) {
         unsynced.remove(watch);
         beforeLarge.add(watch);
     }
 
-    /** The watch that has waited longest since {@link #addLarge}; null if there is none. */
+    /** Returns the watch that has waited longest since {@link #addLarge}; null if there is none. */
     @Nullable
     Watcher nextLarge() {
         return beforeLarge.isEmpty() ? null : beforeLarge.iterator().next();
@@ -70,8 +70,8 @@ final class UnsyncedWatchers {
     }
 
     /**
-     * Prefers a watch that buffers live events, to keep the buffer small; otherwise picks the one that has waited
-     * longest.
+     * Returns the watch to read history for next. Prefers a watch that buffers live events, to keep the buffer small;
+     * otherwise picks the one that has waited longest.
      */
     private Watcher mostUrgent() {
         for (var watch : unsynced) {

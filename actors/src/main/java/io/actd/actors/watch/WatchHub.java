@@ -201,7 +201,10 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         batcher.onRound(reached);
     }
 
-    /** Returns false if the memory does not suffice, even without the client that uses the most. */
+    /**
+     * Adds the deliveries of a revision to the streams that watch its keys. Returns false if the memory does not
+     * suffice, even without the client that uses the most.
+     */
     private boolean route(RevisionEvents revision, Set<Subscriber> reached, long firstOfBatch) {
         if (synced.gather(revision, reached, settings.routingBytes())) return true;
         var largest = clients.values().stream()
@@ -212,7 +215,9 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         return synced.gather(revision, reached, settings.routingBytes());
     }
 
-    /** One batch may always be in flight, however large. */
+    /**
+     * Returns whether the stream's deliveries fit within its limits. One batch may always be in flight, however large.
+     */
     private boolean hasCapacity(Subscriber subscriber) {
         boolean waits = subscriber.client.waiting.contains(subscriber);
         if (waits && subscriber.deliveryCount() > settings.queue().responses()) return false;
@@ -226,7 +231,10 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         while (client.hasRoom() && !client.waiting.isEmpty()) deliver(client.waiting.getFirst());
     }
 
-    /** Spec W-38. All compactions during the pause after a report share the next one. */
+    /**
+     * Has all streams report their progress after a compaction (spec W-38). All compactions during the pause after a
+     * report share the next one.
+     */
     private void onCompacted() {
         if (subscribers.isEmpty() || ++recentCompactions > 1) return;
         for (var stream : subscribers.keySet()) sendPublished(stream, ProgressNotifier.Cause.COMPACTION);
@@ -243,7 +251,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         if (compactedAgain) onCompacted();
     }
 
-    /** The message must follow all events up to its revision. */
+    /** Sends a stream its pending events, and then the revision up to which it has all events. */
     private void sendPublished(ActorRef<WatchStream.Command> stream, ProgressNotifier.Cause cause) {
         var subscriber = subscribers.get(stream);
         if (subscriber != null && subscriber.deliveryCount() > 0) deliver(subscriber);
@@ -311,8 +319,8 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     }
 
     /**
-     * Spec W-21: the interval plus up to 10% of jitter, so that streams do not all tick together. Multiples of the
-     * golden ratio are spread more evenly than random numbers.
+     * Returns the progress interval plus up to 10% of jitter, so that streams do not all tick together (spec W-21).
+     * Multiples of the golden ratio are spread more evenly than random numbers.
      */
     private Duration progressPeriod(long stream) {
         double cursor = (stream * GOLDEN_RATIO) % 1;
@@ -366,7 +374,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         if (failed) subscriber.sink.fail(EtcdError.STOPPED);
     }
 
-    /** Spec W-33: clients retry a stream that fails with UNAVAILABLE. */
+    /** Fails all streams with UNAVAILABLE, which clients retry (spec W-33). */
     private void failAll() {
         subscribers.values().forEach(subscriber -> subscriber.sink.fail(EtcdError.STOPPED));
         subscribers.clear();

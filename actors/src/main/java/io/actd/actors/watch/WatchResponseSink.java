@@ -24,8 +24,8 @@ public interface WatchResponseSink {
     }
 
     /**
-     * Called when a watch is canceled or its create request is rejected: once for each create request that was not over
-     * the limit.
+     * Reports that a watch is canceled or its create request is rejected: once for each create request that was not
+     * over the limit.
      *
      * @param keyBytes size of the key and the range end in that request
      */
@@ -46,13 +46,18 @@ public interface WatchResponseSink {
         return Optional.empty();
     }
 
-    /** Called before a valid watch is created, with which the stream has this many. Returns the error if it may not be. */
+    /**
+     * Returns the error if a valid watch may not be created, or null if it may.
+     *
+     * @param watches the number of the stream's watches, including the new one
+     */
     default @Nullable RequestException admit(int watches) {
         return null;
     }
 
-    /** Called when a watch is canceled, with the number of those that are left. */
+    /** Reports that a watch is canceled, with the number of those that are left. */
     default void onCanceled(int watches) {}
 
+    /** Ends the RPC with this error. The hub calls it too, if the stream or the hub itself has failed. */
     void fail(EtcdError error);
 }

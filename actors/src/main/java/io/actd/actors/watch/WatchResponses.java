@@ -10,12 +10,12 @@ import java.util.Objects;
 final class WatchResponses {
     private WatchResponses() {}
 
-    /** Spec W-6. */
+    /** Returns the response that confirms a new watch (spec W-6). */
     static WatchResponse created(ResponseHeader header, long id) {
         return builder(header, id).setCreated(true).build();
     }
 
-    /** Spec W-8: the stream stays usable. */
+    /** Returns the response to a create request that has failed. The stream stays usable (spec W-8). */
     static WatchResponse rejected(ResponseHeader header, RequestException error) {
         return builder(header, WatchSpec.NO_ID)
                 .setCreated(true)
@@ -24,7 +24,10 @@ final class WatchResponses {
                 .build();
     }
 
-    /** Errors of authentication and permission have the text that Go prints for a gRPC status (spec E0.7). */
+    /**
+     * Returns the cancel reason for an error. Errors of authentication and permission have the text that Go prints for
+     * a gRPC status (spec E0.7).
+     */
     private static String reason(RequestException error) {
         var code =
                 switch (error.error()) {
@@ -37,12 +40,12 @@ final class WatchResponses {
         return code == null ? text : "rpc error: code = " + code + " desc = " + text;
     }
 
-    /** Spec W-27. */
+    /** Returns the response to a client's cancel request (spec W-27). */
     static WatchResponse canceled(ResponseHeader header, long id) {
         return builder(header, id).setCanceled(true).build();
     }
 
-    /** The server cancels a watch. */
+    /** Returns the response with which the server cancels a watch. */
     static WatchResponse canceled(ResponseHeader header, long id, EtcdError error) {
         return builder(header, id)
                 .setCanceled(true)
@@ -50,7 +53,10 @@ final class WatchResponses {
                 .build();
     }
 
-    /** Spec W-25; the header has revision 0. */
+    /**
+     * Returns the response that cancels a watch whose next revision is compacted (spec W-25). The header has revision
+     * 0.
+     */
     static WatchResponse compacted(ResponseHeader header, long id, long compactRevision) {
         return builder(header, id)
                 .setCanceled(true)
@@ -58,7 +64,10 @@ final class WatchResponses {
                 .build();
     }
 
-    /** The fields that precede the events. Without events, it says that everything up to its revision was sent before (spec W-20). */
+    /**
+     * Returns a response with only the fields that precede the events. Without events, it says that everything up to
+     * its revision was sent before (spec W-20).
+     */
     static WatchResponse head(ResponseHeader header, long id) {
         return builder(header, id).build();
     }

@@ -75,7 +75,7 @@ record WatchSpec(
                 create.getFragment());
     }
 
-    /** Spec W-3: an empty key is the lowest key. */
+    /** Returns the keys to watch. An empty key is the lowest key (spec W-3). */
     private static KeyRange rangeOf(WatchCreateRequest create) {
         return KeyRange.of(create.getKey().isEmpty() ? ZERO : create.getKey(), create.getRangeEnd());
     }
@@ -109,7 +109,7 @@ record WatchSpec(
         return !puts || !deletes;
     }
 
-    /** Spec W-13. */
+    /** Returns whether the event passes the filters of the watch (spec W-13). */
     private boolean wants(Event event) {
         return event.getType() == Event.EventType.PUT ? puts : deletes;
     }

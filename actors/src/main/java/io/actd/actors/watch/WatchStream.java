@@ -184,7 +184,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         return this;
     }
 
-    /** Returns false if the stream has ended. */
+    /** Handles one message, and returns false if the stream has ended. */
     private boolean handle(Command message) {
         if (message instanceof ReadResult read
                 && read.failure() instanceof CompletionException failure
@@ -285,7 +285,10 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         requestDone();
     }
 
-    /** An unknown ID gets no response (spec W-27). Neither does a watch that a compaction has canceled (spec W-26). */
+    /**
+     * Cancels a watch, and confirms that to the client. An unknown ID gets no response (spec W-27). Neither does a
+     * watch that a compaction has canceled (spec W-26).
+     */
     private void onCancel(WatchCancelRequest cancel) {
         var watch = watchers.withId(cancel.getWatchId());
         if (watch != null) {

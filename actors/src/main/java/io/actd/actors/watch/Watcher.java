@@ -57,7 +57,10 @@ final class Watcher {
         return state == State.LIVE ? storeRevision : Math.min(storeRevision, next - 1);
     }
 
-    /** True if all events up to this revision were sent, and the watch does not begin at a later one (spec W-22). */
+    /**
+     * Returns whether all events up to this revision were sent, and the watch does not begin at a later one (spec
+     * W-22).
+     */
     boolean isCompleteAt(long published) {
         return state == State.LIVE && spec.startRevision() <= published;
     }

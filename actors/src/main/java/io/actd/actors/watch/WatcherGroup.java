@@ -122,7 +122,7 @@ final class WatcherGroup {
         if (interest.registrations.isEmpty()) interests.remove(interest.range);
     }
 
-    /** True if there is no registration. */
+    /** Returns whether there is no registration. */
     boolean isEmpty() {
         return interests.isEmpty();
     }

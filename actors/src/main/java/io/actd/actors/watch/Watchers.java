@@ -50,7 +50,7 @@ final class Watchers {
         this.liveEvents = new LiveEventBuffer(settings);
     }
 
-    /** Returns a view that follows later changes. */
+    /** Returns all watches, as a view that follows later changes. */
     Collection<Watcher> all() {
         return byId.values();
     }
@@ -60,7 +60,10 @@ final class Watchers {
         return byId.get(id);
     }
 
-    /** Returns null if the watch has left the hub since, because it was canceled or has fallen behind. */
+    /**
+     * Returns the watch with this registration, or null if it has left the hub since, because it was canceled or has
+     * fallen behind.
+     */
     @Nullable
     Watcher withRegistration(long number) {
         return joined.get(number);
@@ -83,7 +86,10 @@ final class Watchers {
         hub.tell(new WatchHub.Join(stream, watch.registration, watch.spec.range()));
     }
 
-    /** The hub will deliver all events after the revision {@code published} to this watch. */
+    /**
+     * Makes a watch live, or has it read history first, now that the hub delivers all events after the revision
+     * {@code published} to it.
+     */
     void onJoined(Watcher watch, long published) {
         if (watch.next > published) {
             watch.state = State.LIVE;
@@ -110,7 +116,10 @@ final class Watchers {
         unsynced.addLarge(watch);
     }
 
-    /** The hub has dropped all registrations of the stream, and has delivered nothing from this revision on. */
+    /**
+     * Makes the joined watches unsynced. The hub has dropped all registrations of the stream, and has delivered nothing
+     * from this revision on.
+     */
     void onLagging(long from) {
         for (var watch : List.copyOf(joined.values())) {
             // The hub sent this before it handled the request of a watch that is still JOINING.
