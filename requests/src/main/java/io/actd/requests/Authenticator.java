@@ -51,7 +51,7 @@ record Authenticator(ReadApi member, AuthConfig config) {
         return token != null && token.startsWith(TokenProvider.STATUS_PREFIX);
     }
 
-    /** Returns null unless the caller has a JWT that is verified and valid. */
+    /** Returns the claims of the caller's JWT, or null unless it has one that is verified and valid. */
     private @Nullable JwtClaims claims(Caller caller) {
         if (needsVerification(caller) || !(caller.credentials() instanceof Credentials.Presented presented))
             return null;
@@ -85,7 +85,12 @@ record Authenticator(ReadApi member, AuthConfig config) {
         return caller.credentials() instanceof Credentials.Presented presented ? presented.token : null;
     }
 
-    /** Returns the identity of the caller, or throws. A genuine JWT fails with the error that etcd gives on key access. */
+    /**
+     * Returns the identity of the caller.
+     *
+     * @throws RequestException with {@code INVALID_AUTH_TOKEN}, or for a genuine JWT with {@code AUTH_OLD_REVISION}, as
+     *     etcd does on key access
+     */
     AuthInfo identify(Caller caller, AuthState auth) {
         var identity = find(caller, auth);
         if (identity != null) return identity;
@@ -102,7 +107,10 @@ record Authenticator(ReadApi member, AuthConfig config) {
                 : identity.user();
     }
 
-    /** A token that this member does not accept identifies nobody. */
+    /**
+     * Returns whose share a caller uses: that of its user, or else of its certificate, or else of its address. A token
+     * that this member does not accept identifies nobody.
+     */
     Client client(Caller caller) {
         var identity = find(caller, member.state().auth());
         if (AuthInfo.MEMBER.equals(identity)) return Client.MEMBER;
@@ -132,7 +140,7 @@ record Authenticator(ReadApi member, AuthConfig config) {
                 mode);
     }
 
-    /** Whether the token may have been issued by a member that has applied more entries than this one. */
+    /** Returns whether the token may have been issued by a member that has applied more entries than this one. */
     boolean isTokenAhead(Caller caller) {
         var token = token(caller);
         var auth = member.state().auth();

@@ -117,8 +117,9 @@ public final class Call implements Requester {
     }
 
     /**
-     * Runs another operation for the same caller, with all its checks. Its response must be small. Dependent stages may run on the
-     * applier's thread, and must not block.
+     * Runs another operation for the same caller, with all its checks. Its response must be small. Dependent stages may
+     * run on the applier's thread, and must not block. The future fails with the operation's error, which
+     * {@link RpcException#of} turns into a status.
      */
     public <R extends Message> CompletableFuture<R> execute(Operation other, Class<R> responseType) {
         return new CallSteps(nested(other, caller)).serveNested(responseType);
@@ -130,7 +131,11 @@ public final class Call implements Requester {
         return new CallSteps(nested(other, trusted)).serveNested(responseType);
     }
 
-    /** Throws {@link RequestException} unless the caller may make this request now. */
+    /**
+     * Checks that the caller may make this request now, without running it.
+     *
+     * @throws RequestException if the caller's token is invalid, or a permission is missing
+     */
     public void authorize(Operation other) {
         nested(other, caller).permissions();
     }
@@ -175,7 +180,7 @@ public final class Call implements Requester {
         end(GrpcStatus.OK, null);
     }
 
-    /** Every call ends here. Returns false if it had ended before. */
+    /** Ends the call and notifies its observers; every call ends here. Returns false if it had ended before. */
     boolean end(GrpcStatus status, @Nullable ResponseBody unaryResponse) {
         if (!ended.complete(status)) return false;
         observers.end(root, status, unaryResponse);
@@ -232,7 +237,11 @@ public final class Call implements Requester {
 
     // The responses of a streaming call.
 
-    /** Shows a response to the observers. Throws if the member must not send it. */
+    /**
+     * Shows a response to the observers.
+     *
+     * @throws RpcException if the member must not send it, because its store is corrupt
+     */
     void beforeSending(ResponseBody response) {
         if (member().state().isCorrupt()
                 && !response.isProgressNotification()
@@ -284,7 +293,11 @@ public final class Call implements Requester {
         return processor.authenticator().userName(caller);
     }
 
-    /** Authorizes the operation, unless no user or role has changed since the last time, and returns the permissions. */
+    /**
+     * Authorizes the operation, unless no user or role has changed since the last time, and returns the permissions.
+     *
+     * @throws RequestException if the caller's token is invalid, or a permission is missing
+     */
     public Permissions permissions() {
         var checked = permissions;
         if (checked != null && checked.auth() == member().state().auth()) return checked;
@@ -302,7 +315,10 @@ public final class Call implements Requester {
         return checks;
     }
 
-    /** Saves {@link #client} a second validation of the token, and corrects it if this member did not know the token at first. */
+    /**
+     * Records the authenticated user as the {@link #client}. That saves a second validation of the token, and corrects
+     * the client if this member did not know the token at first.
+     */
     private void onIdentified(AuthInfo identity) {
         if (caller.credentials() instanceof Caller.Credentials.Presented
                 && !identity.user().isEmpty()) root.client = new Client(Client.Kind.USER, identity.user());
@@ -341,7 +357,10 @@ public final class Call implements Requester {
         memory = clientMemory();
     }
 
-    /** If the transport has found the user, the token is not validated again for this. */
+    /**
+     * Returns the client's view of the memory on this connection. If the transport has found the user, the token is not
+     * validated again for this.
+     */
     private ClientMemory clientMemory() {
         var view = Objects.requireNonNullElse(caller.origin().memory(), processor.memory());
         var owner = view.client() instanceof Client known && known.kind() == Client.Kind.USER ? known : client();
@@ -387,7 +406,10 @@ public final class Call implements Requester {
                 : caller.deadlineNanos() - state().clock().clientNanoTime();
     }
 
-    /** A nested command is never abandoned, because it may undo an earlier one. */
+    /**
+     * Returns whether the call has ended or its client has gone. A nested command is never abandoned, because it may
+     * undo an earlier one.
+     */
     @Override
     public boolean isAbandoned() {
         if (isNested() && operation instanceof Command) return false;

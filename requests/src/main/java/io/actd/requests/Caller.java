@@ -111,6 +111,8 @@ public record Caller(
             volatile TokenProvider.@Nullable Verification verification;
 
             /**
+             * Creates credentials that are not verified yet.
+             *
              * @param token null if absent (spec A-18)
              * @param commonName supplies the name in the client's certificate, or null if none counts (spec A-20)
              */
@@ -150,7 +152,7 @@ public record Caller(
                 : otherwise.of(MemoryBudgets.Budget.REQUESTS).reserve();
     }
 
-    /** False if the bytes of {@code client-api-version} were not UTF-8 (spec errors.md §1). */
+    /** Returns whether {@code client-api-version} is absent or valid UTF-8 (spec errors.md §1). */
     public boolean apiVersionIsUtf8() {
         return apiVersion == null
                 || CharMatcher.ascii().matchesAllOf(apiVersion)

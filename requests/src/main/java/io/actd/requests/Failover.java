@@ -125,7 +125,7 @@ final class Failover {
         checkOpen(call);
     }
 
-    /** Returns false if the call has been refused, and so must not take effect. */
+    /** Stops checking a call. Returns false if the call has been refused, and so must not take effect. */
     boolean remove(Call call) {
         return open.remove(call);
     }
@@ -145,7 +145,10 @@ final class Failover {
                         || member.connections().nanosSinceRaftMessage() > suspectNanos);
     }
 
-    /** A voter's open calls continue after it has installed a snapshot. */
+    /**
+     * Ends an open call that this member can no longer serve. A voter's open calls continue after it has installed a
+     * snapshot.
+     */
     private void checkOpen(Call call) {
         if (call.keepsReturning && obstacle(call) == null) call.keepsReturning = false;
         if (member.serviceStatus().storeFault() != Problem.AWAITS_INSTALL || member.isReplica())
@@ -223,7 +226,10 @@ final class Failover {
         });
     }
 
-    /** The request of a finite stream is not known before it runs as a nested call. */
+    /**
+     * Returns whether the call can be served only while this member follows the log. The request of a finite stream is
+     * not known before it runs as a nested call.
+     */
     private static boolean needsLog(Call call) {
         boolean known = call.isNested() || !call.observers().isStream();
         return call.isWrite()

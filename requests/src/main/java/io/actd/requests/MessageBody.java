@@ -14,7 +14,11 @@ final class MessageBody implements ResponseBody {
     private final MemoryBudgets.@Nullable Reservation memory;
     private @Nullable Runnable release;
 
-    /** @param memory empty, or reserved for an estimate of the size; null for a message of a stream */
+    /**
+     * Creates a body that takes over the reservation.
+     *
+     * @param memory empty, or reserved for an estimate of the size; null for a message of a stream
+     */
     MessageBody(Message message, MemoryBudgets.@Nullable Reservation memory) {
         this.message = message;
         this.memory = memory;

@@ -62,7 +62,10 @@ public final class Observers {
         }
     }
 
-    /** A listener that throws fails the call, but only after all others have seen it. */
+    /**
+     * Shows the call to the listeners, once, and collects their observers. A listener that throws fails the call, but
+     * only after all others have seen it.
+     */
     private synchronized void begin(RpcMethod<?> called, Call call) {
         if (begun) return;
         begun = true;
@@ -103,12 +106,17 @@ public final class Observers {
         for (var observer : all) observer.onResponse(response);
     }
 
-    /** See {@link CallListener.Observer#onWatchCount}. */
+    /**
+     * Passes the number of watches to each {@link CallListener.Observer#onWatchCount}, which may reject a new watch.
+     */
     public void onWatchCount(int watches) {
         for (var observer : all) observer.onWatchCount(watches);
     }
 
-    /** Never throws. If a listener has a bug, the client still gets its response, and the other listeners still see it. */
+    /**
+     * Reports the end of a call to the metrics and the observers. Never throws. If a listener has a bug, the client
+     * still gets its response, and the other listeners still see it.
+     */
     void end(Call call, GrpcStatus status, @Nullable ResponseBody unaryResponse) {
         if (method == null) return;
         try {

@@ -6,6 +6,9 @@ import java.util.concurrent.CompletionStage;
 
 /** An operation that needs more than the applied state: the member's actors, its peers, or other operations. */
 public interface Procedure extends Operation {
-    /** Starts the work. It may block only if its cost is more than a lookup. The response must be bounded in bytes. */
+    /**
+     * Starts the work. It may block only if its cost is more than a lookup. The response must be bounded in bytes. To
+     * fail the call, throw a {@code RequestException} or an {@link RpcException}, or fail the stage with one.
+     */
     CompletionStage<? extends Message> execute(Call call);
 }

@@ -44,7 +44,11 @@ final class Proposer {
     /** Completes when the alarm that is being raised is active. Guarded by this. */
     private CompletableFuture<?> raisingAlarm = CompletableFuture.completedFuture(null);
 
-    /** @param encoding builds the entries of retries, to keep that work off the applier */
+    /**
+     * Creates the proposer that all calls of a member share.
+     *
+     * @param encoding builds the entries of retries, to keep that work off the applier
+     */
     Proposer(MemberApi member, RequestLimits limits, Executor encoding) {
         this.member = member;
         this.limits = limits;
@@ -58,7 +62,14 @@ final class Proposer {
         return call.processor().scheduler().log().admit(call, bytes, estimate.work() != Work.LOOKUP);
     }
 
-    /** A command that takes long to apply also takes long to check, so it is checked on a pool. */
+    /**
+     * Builds the entry of a command, checks that there is space for it, and proposes it. The result, or a later
+     * rejection, goes to {@code steps}. A command that takes long to apply also takes long to check, so it is checked
+     * on a pool.
+     *
+     * @throws RequestException if a check on this thread fails, for example with {@code REQUEST_TOO_LARGE} or
+     *     {@code NO_SPACE}
+     */
     void propose(Command command, Call call, CallSteps steps, LogAdmission.Permit permit) {
         var proposal = new Proposal(command, call, steps, permit, 1);
         boolean verifies = mayLackCopies() && command.readsRecords(call.state());
@@ -73,13 +84,16 @@ final class Proposer {
         });
     }
 
-    /** An entry that needs a lost record can never be applied, and would hold up all later ones. It must not get into the log. */
+    /**
+     * Returns whether a record may have no intact copy, because this member is alone or has found damage. An entry that
+     * needs a lost record can never be applied, and would hold up all later ones. It must not get into the log.
+     */
     private boolean mayLackCopies() {
         return member.state().members().all().size() == 1
                 || member.state().store().damage().recordCount() > 0;
     }
 
-    /** Spec L-1. */
+    /** Returns a positive ID for a lease whose client has not chosen one (spec L-1). */
     private long newLeaseId() {
         long id = member.nextRequestId() & Long.MAX_VALUE;
         return id == 0 ? newLeaseId() : id;
@@ -149,8 +163,9 @@ final class Proposer {
         }
 
         /**
-         * Keeps what NOSPACE blocks out of the log, where it would use up the remaining space (spec MT-7). A lagging member does so
-         * until it has applied the end of the alarm.
+         * Submits the command if it fits into the quota and the heap, and otherwise rejects it. Keeps what NOSPACE
+         * blocks out of the log, where it would use up the remaining space (spec MT-7). A lagging member does so until
+         * it has applied the end of the alarm.
          */
         void checkSpace() {
             if (isBlocked()) {
@@ -185,7 +200,10 @@ final class Proposer {
             return !exceedsHeap(cost) && !member.state().exceedsQuota(cost.spaceBytes());
         }
 
-        /** A retry of an applied command needs nothing. Catches up first, so that no rejection is based on a stale state. */
+        /**
+         * Runs {@code reject}, unless the command repeats an applied one, which needs no space and is submitted.
+         * Catches up first, so that no rejection is based on a stale state.
+         */
         private void unlessRetry(Runnable reject) {
             steps.awaitReadIndex(Operation.Consistency.REPLICATED, () -> {
                 if (member.state().hasResult(entry)) {
@@ -198,9 +216,10 @@ final class Proposer {
         }
 
         /**
-         * The alarm stops everybody, so only a command that would otherwise succeed raises it. A bulk command never does,
-         * because it may fail while there is ample space for others. Nor does a replica, or a command that an apply step exempts.
-         * Any other client that sees the error also finds the alarm (spec MT-6).
+         * Fails a command that does not fit, usually after raising the NOSPACE alarm. The alarm stops everybody, so
+         * only a command that would otherwise succeed raises it. A bulk command never does, because it may fail while
+         * there is ample space for others. Nor does a replica, or a command that an apply step exempts. Any other
+         * client that sees the error also finds the alarm (spec MT-6).
          */
         private void rejectForSpace() {
             permit.release(false, 0);
@@ -217,7 +236,10 @@ final class Proposer {
             });
         }
 
-        /** All members propose at the same time, so each may use only its part of the free heap. */
+        /**
+         * Hands the entry to the member, or fails with {@code TOO_MANY_REQUESTS} if the pending commands need too much
+         * heap. All members propose at the same time, so each may use only its part of the free heap.
+         */
         private void submit() {
             long before = pendingBytes(cost).getAndAdd(cost.heapBytes());
             int members = member.state().members().all().size();
@@ -229,8 +251,9 @@ final class Proposer {
         }
 
         /**
-         * Any change to users or roles that precedes the command in the log makes it fail without effect (spec A-24). It is then
-         * proposed again if the caller still has the permission.
+         * Completes the call with the outcome, or retries the command. Any change to users or roles that precedes the
+         * command in the log makes it fail without effect (spec A-24). It is then proposed again if the caller still
+         * has the permission.
          */
         @Override
         public void complete(Outcome outcome) {

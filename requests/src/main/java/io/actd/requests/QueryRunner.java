@@ -42,7 +42,11 @@ record QueryRunner(Query query, Call call, CallSteps steps) {
         steps.after(ran, done -> {});
     }
 
-    /** @param memory the working memory, or the memory for which an earlier attempt has waited; null if there is neither */
+    /**
+     * Evaluates the query, and responds or goes on to read its records from the store.
+     *
+     * @param memory the working memory, or the memory for which an earlier attempt has waited; null if there is neither
+     */
     private void evaluate(@Nullable ReplyMemory memory) {
         long startNanos = call.nanoTime();
         var permissions = call.permissions();
@@ -78,7 +82,10 @@ record QueryRunner(Query query, Call call, CallSteps steps) {
         else steps.complete(call.body(response));
     }
 
-    /** If there is no memory for the response, it is dropped, and the query is evaluated again when there is some. */
+    /**
+     * Reserves memory for a response, and responds. If there is no memory for the response, it is dropped, and the
+     * query is evaluated again when there is some.
+     */
     private void reserveAndRespond(Message response) {
         var memory = new ReplyMemory(call);
         var first = new AtomicReference<@Nullable Message>(response);
@@ -117,7 +124,7 @@ record QueryRunner(Query query, Call call, CallSteps steps) {
                 && stored.isOutdated(call.state().store());
     }
 
-    /** Sending a large response is not timed, because that depends on the client. */
+    /** Records the duration of the read. Sending a large response is not timed, because that depends on the client. */
     private void record(boolean success, long startNanos) {
         long nanos = call.nanoTime() - startNanos;
         call.times().add(CallTimes.Phase.READ, nanos);

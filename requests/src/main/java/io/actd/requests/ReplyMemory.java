@@ -16,7 +16,7 @@ public final class ReplyMemory {
     private final MemoryBudgets.Reservation reservation;
     private final AtomicLong deniedBytes;
 
-    /** Reserves nothing yet. */
+    /** Creates the memory of a call's response, without reserving any yet. */
     public ReplyMemory(Call call) {
         this.call = call;
         this.deniedBytes = new AtomicLong();
@@ -68,7 +68,10 @@ public final class ReplyMemory {
                 || connections.usedBytes() + pendingCalls * bytes > connections.limitBytes() / 4;
     }
 
-    /** A step that reserves memory for a response of about this size, with room for JSON's base64, and then reads it. */
+    /**
+     * Reserves memory for a response of about this size, with room for JSON's base64, and then reads it. Use it as a
+     * step of {@link #run}.
+     */
     ResponseBody read(long bytes, Supplier<Message> response) {
         EtcdError.TOO_MANY_REQUESTS.throwIf(isNeeded(call, bytes) && !reservation.tryGrowTo(bytes + bytes / 3));
         return new MessageBody(response.get(), reservation);

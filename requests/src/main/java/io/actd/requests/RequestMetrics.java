@@ -43,7 +43,7 @@ public interface RequestMetrics {
 
     /** The trace of one call. */
     interface Trace {
-        /** The call has proposed a command with this request id. */
+        /** Records that the call has proposed a command with this request ID. */
         void onProposed(long requestId);
 
         /**

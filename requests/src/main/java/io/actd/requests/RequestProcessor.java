@@ -50,7 +50,11 @@ public final class RequestProcessor {
     final Failover failover;
     private volatile boolean stopped;
 
-    /** @param listeners see the calls of clients, in this order */
+    /**
+     * Creates the processor of a member that has opened its store.
+     *
+     * @param listeners see the calls of clients, in this order
+     */
     public RequestProcessor(
             ActorSystem<?> system,
             MemberApi member,

@@ -59,7 +59,11 @@ public interface ResponseBody {
         return message();
     }
 
-    /** Closes the body and returns its message, or fails with {@code too many requests} if it is streamed. */
+    /**
+     * Closes the body and returns its message.
+     *
+     * @throws io.actd.protocol.RequestException with {@code TOO_MANY_REQUESTS} if the response is streamed
+     */
     default <R extends Message> R toSmall(Class<R> type) {
         close();
         EtcdError.TOO_MANY_REQUESTS.throwIf(isStreamed());
@@ -77,6 +81,7 @@ public interface ResponseBody {
         return null;
     }
 
+    /** Frees the memory of the response now, by running its {@link #release}. */
     default void close() {
         var release = release();
         if (release != null) release.run();

@@ -48,7 +48,10 @@ public final class ResponseWriter {
         return stream.mapAsync(1, response -> write(List.of(response))).mapError(Throwable.class, this::onFailure);
     }
 
-    /** No budget accounts for the responses of a call that has failed, so they must not wait for a client that does not read. */
+    /**
+     * Drops the unwritten responses, and returns the failure. No budget accounts for the responses of a call that has
+     * failed, so they must not wait for a client that does not read.
+     */
     private synchronized Throwable onFailure(Throwable failure) {
         failed = true;
         parts.clear();
@@ -97,7 +100,10 @@ public final class ResponseWriter {
         return sink.write(Encoding.concat(buffer), remainingBytes);
     }
 
-    /** A small response stays in one buffer. If the call fails within a message, the client sees a broken one instead of the status. */
+    /**
+     * Encodes a response, in a single part if it is small. If the call fails within a message, the client sees a broken
+     * one instead of the status.
+     */
     private List<Encoding> encode(ResponseBody response) {
         var encoded = response.encode(format);
         return response.sizeBytes() <= BUFFER_BYTES ? List.of(Encoding.concat(encoded)) : encoded;

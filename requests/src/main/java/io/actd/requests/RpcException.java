@@ -20,6 +20,8 @@ public final class RpcException extends RuntimeException {
     private final transient GrpcStatus status;
 
     /**
+     * Creates an exception with the message of the status.
+     *
      * @param status sent to the client unchanged
      */
     public RpcException(GrpcStatus status) {

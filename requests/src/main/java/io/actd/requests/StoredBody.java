@@ -47,7 +47,10 @@ record StoredBody(
         return reader.skeleton();
     }
 
-    /** Over gRPC, this copies each record once, from the cache to the connection. */
+    /**
+     * Returns a source that reads the response chunk by chunk, and writes it to the sink. Over gRPC, this copies each
+     * record once, from the cache to the connection.
+     */
     @Override
     public Source<Void, NotUsed> writeTo(ResponseSink sink, ResponseFormat format) {
         var transcoder = format.transcoder(message().getDescriptorForType(), sizeBytes);

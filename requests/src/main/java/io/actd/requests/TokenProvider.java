@@ -17,10 +17,14 @@ public sealed interface TokenProvider {
 
     /** JSON Web Tokens, which members need not store. */
     non-sealed interface Jwt extends TokenProvider {
-        /** False if there is only a verification key. */
+        /** Returns whether there is a signing key, and not only a verification key. */
         boolean canIssue();
 
-        /** Returns a signed token with these claims. Throws {@link IllegalStateException} unless {@link #canIssue}. */
+        /**
+         * Returns a signed token with these claims.
+         *
+         * @throws IllegalStateException unless {@link #canIssue}
+         */
         String issue(JwtClaims claims);
 
         /** Checks the signature, unless the token is cached. This can take milliseconds, so it must not run on an event loop. */

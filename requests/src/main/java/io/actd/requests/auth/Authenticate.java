@@ -49,7 +49,10 @@ public record Authenticate(AuthenticateRequest request, int attempt) implements 
                 });
     }
 
-    /** A simple token goes through the log, because all members must know it. */
+    /**
+     * Proposes a new simple token, and repeats the login if a user or role has changed meanwhile. A simple token goes
+     * through the log, because all members must know it.
+     */
     private CompletionStage<Message> replicate(String token, AuthState checked, Call call) {
         var login = InternalAuthenticateRequest.newBuilder()
                 .setName(request.getName())

@@ -13,11 +13,15 @@ import java.util.concurrent.CompletionStage;
 /** Exchanges a password for a token. Passwords are checked on their own threads, and tokens have their own budget. */
 public interface Login extends Procedure, SimpleOperation {
 
-    /** Anybody may try, even with an expired token. */
+    /** Requires no permission, so that anybody may try, even with an expired token. */
     @Override
     default void authorize(Permissions caller, State state) {}
 
-    /** Throws, or returns a stage that fails, unless the user has this password in {@code auth}. */
+    /**
+     * Checks a user's password against {@code auth}. The stage fails with {@code AUTH_FAILED} if it is wrong.
+     *
+     * @throws RequestException if authentication is disabled, or if the user does not exist or has no password
+     */
     static CompletionStage<Void> checkPassword(String name, String password, AuthState auth, Call call) {
         var user = auth.user(name);
         EtcdError.AUTH_NOT_ENABLED.throwIf(!auth.enabled());

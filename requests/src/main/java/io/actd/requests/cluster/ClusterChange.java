@@ -33,7 +33,10 @@ public interface ClusterChange extends Procedure, RootOperation {
         return Policy.write(Priority.ADMIN, AuditKind.ADMIN, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
     }
 
-    /** The change may be applied here or on the leader, so the response gets this member's header. */
+    /**
+     * Changes the membership, and completes the response with the members afterwards. The change may be applied here or
+     * on the leader, so the response gets this member's header.
+     */
     private static CompletionStage<Message> apply(MemberChange change, Call call, Message.Builder response) {
         var type = response.getDescriptorForType();
         return ResponseCallback.ask(callback -> call.member().changeMembers(change, callback), MemberListResponse.class)

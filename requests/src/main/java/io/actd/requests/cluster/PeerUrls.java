@@ -13,7 +13,10 @@ final class PeerUrls {
 
     private PeerUrls() {}
 
-    /** Every member keeps the URLs in memory, and repeats them in each list of members. */
+    /**
+     * Returns whether there are too many URLs, or one is too long. Every member keeps the URLs in memory, and repeats
+     * them in each list of members.
+     */
     static boolean areTooLong(List<String> urls) {
         return urls.size() > MAX_URLS || urls.stream().anyMatch(url -> url.length() > MAX_URL_LENGTH);
     }

@@ -32,7 +32,7 @@ public record RangeStream(RangeRequest request) implements StreamOperation, Dele
                 ServedBy.VOTERS);
     }
 
-    /** Spec RS-2: the checks of Range come first. */
+    /** Runs the checks of Range, and then rejects custom sort orders and revision filters (spec RS-2). */
     @Override
     public void validate(RequestLimits limits) {
         delegate().validate(limits);

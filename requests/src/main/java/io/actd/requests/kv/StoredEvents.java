@@ -53,7 +53,10 @@ record StoredEvents(DeferredWatchResponse response, Call call) implements Respon
         return response.readAll();
     }
 
-    /** A chunk or a frame begins with its length, so a format that needs one has the response encoded twice. */
+    /**
+     * Returns a source that reads the events from the store, and writes them to the sink. A chunk or a frame begins
+     * with its length, so a format that needs one has the response encoded twice.
+     */
     @Override
     public Source<Void, NotUsed> writeTo(ResponseSink sink, ResponseFormat format) {
         if (!format.needsChunkPerMessage()) return parts(format).mapAsync(1, part -> sink.write(part, 0));
@@ -90,7 +93,7 @@ record StoredEvents(DeferredWatchResponse response, Call call) implements Respon
             this.position = response.start();
         }
 
-        /** The next part; null at the end. Blocking I/O. */
+        /** Returns the next part; null at the end. Blocking I/O. */
         @Nullable
         Encoding next() {
             byte[] bytes = encoded.get();
@@ -111,7 +114,10 @@ record StoredEvents(DeferredWatchResponse response, Call call) implements Respon
             return Encoding.concat(part);
         }
 
-        /** Returns null if the chunk has no event, in which case it is skipped. The last chunk always has one. */
+        /**
+         * Reads and encodes the next chunk. Returns null if the chunk has no event, in which case it is skipped. The
+         * last chunk always has one.
+         */
         private byte @Nullable [] read() {
             DeferredWatchResponse.Chunk chunk;
             try {

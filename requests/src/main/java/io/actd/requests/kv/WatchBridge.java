@@ -56,6 +56,8 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
     private final Function<List<ResponseBody>, CompletableFuture<Void>> writer;
 
     /**
+     * Creates the stage for one watch stream.
+     *
      * @param resumable true if the responses go to a client, and false if a part of this member consumes them
      * @param writer sends a batch of responses; its future completes when the next may follow
      */
@@ -66,12 +68,15 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
         this.client = call.client();
     }
 
-    /** The keys count twice: the hub keeps those of the first watch on a range for as long as the range has any watch. */
+    /**
+     * Returns the memory to reserve for a watch. The keys count twice: the hub keeps those of the first watch on a
+     * range for as long as the range has any watch.
+     */
     private static long watchBytes(int keyBytes) {
         return WATCH_BYTES + 2L * keyBytes;
     }
 
-    /** The same request without repeated filters, which could make it as large as a message may be. */
+    /** Returns the same request without repeated filters, which could make it as large as a message may be. */
     private static WatchRequest trimmed(WatchRequest request) {
         var filters = request.getCreateRequest().getFiltersList();
         if (filters.isEmpty()) return request;
@@ -153,7 +158,10 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
             return client;
         }
 
-        /** The clients of the JSON gateway skip a response without events. Those of gRPC pass it to the application. */
+        /**
+         * Returns whether the responses go to a client of the JSON gateway. The clients of the JSON gateway skip a
+         * response without events. Those of gRPC pass it to the application.
+         */
         @Override
         public boolean acceptsUnrequestedProgress() {
             return resumable && !call.hasWriter();

@@ -100,7 +100,10 @@ final class KeepAlivePipeline extends FlowStage<LeaseKeepAliveRequest, ResponseB
             else if (hasRoom && !isClosed(in) && !hasBeenPulled(in)) pull(in);
         }
 
-        /** Pending renewals stay in memory, also after the client has cancelled the stream. */
+        /**
+         * Releases the stream's memory once all its renewals have ended. Pending renewals stay in memory, also after
+         * the client has cancelled the stream.
+         */
         @Override
         public void postStop() {
             CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))

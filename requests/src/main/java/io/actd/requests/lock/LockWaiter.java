@@ -97,7 +97,7 @@ final class LockWaiter {
                 .thenCompose(this::waitInQueue);
     }
 
-    /** Runs on the applier's thread, which must not scan a long queue. */
+    /** Waits for the entry's turn. A long queue is scanned on a pool, because this runs on the applier's thread. */
     private CompletionStage<Acquired> waitInQueue(QueueEntry entry) {
         if (WaitQueues.isShort(name, call.state())) return waitForPredecessor(entry, false);
         return CompletableFuture.completedStage(entry)
@@ -158,7 +158,7 @@ final class LockWaiter {
                 : CompletableFuture.completedStage(new Acquired(entry, entry.header()));
     }
 
-    /** Whether the key exists and was created at that revision or earlier. */
+    /** Returns whether the key exists and was created at that revision or earlier. */
     private boolean exists(ByteString key, long createdBy) {
         return call.member().state().store().index().lastCreatedKey(KeyRange.of(key, ByteString.EMPTY), createdBy + 1)
                 != null;
@@ -193,7 +193,10 @@ final class LockWaiter {
         deleteKey(entry);
     }
 
-    /** If the user no longer has the permission, the key expires with its lease. */
+    /**
+     * Deletes the caller's key from the queue, without waiting for the result. If the user no longer has the
+     * permission, the key expires with its lease.
+     */
     private void deleteKey(QueueEntry entry) {
         call.executeAs(user, WaitQueues.deleteIfCreatedAt(entry.createRevision(), entry.key()), TxnResponse.class);
     }

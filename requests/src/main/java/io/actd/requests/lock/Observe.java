@@ -53,7 +53,10 @@ public record Observe(LeaderRequest request) implements StreamOperation, Delegat
                     !memory.tryGrowTo(2 * StreamOperation.STREAM_BYTES + 3L * name.size() + leaderBytes));
         }
 
-        /** The proclamations of one leader, until its key is deleted. If there is no leader, those of the next one. */
+        /**
+         * Returns the proclamations of one leader, until its key is deleted. If there is no leader, those of the next
+         * one.
+         */
         Source<LeaderResponse, NotUsed> follow(LeaderResponse first, @Nullable Throwable failure) {
             if (failure != null) throw RpcException.of(failure).asLockError();
             long from = first.getHeader().getRevision() + 1;
@@ -78,7 +81,10 @@ public record Observe(LeaderRequest request) implements StreamOperation, Delegat
                     .setStartRevision(from);
         }
 
-        /** The changes that a watch sees. Completes if its revision is compacted, and fails if the watch is rejected. */
+        /**
+         * Returns the changes that a watch sees. Completes if its revision is compacted, and fails if the watch is
+         * rejected.
+         */
         private Source<LeaderResponse, NotUsed> changes(WatchCreateRequest.Builder create) {
             return WatchKeys.of(create.setFragment(true))
                     .open(call)
@@ -91,7 +97,10 @@ public record Observe(LeaderRequest request) implements StreamOperation, Delegat
                                     .build()));
         }
 
-        /** A fragment is no larger than a request. */
+        /**
+         * Reads a whole watch response into memory, and throws if the watch was rejected. A fragment is no larger than
+         * a request.
+         */
         private WatchResponse read(ResponseBody body) {
             if (body.isStreamed()) reserve(body.sizeBytes());
             var response = (WatchResponse) body.readAll();

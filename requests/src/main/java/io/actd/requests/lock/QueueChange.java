@@ -32,7 +32,10 @@ import java.util.concurrent.CompletionStage;
 /** A change to the queue of a lock or an election. It consists of commands, each of which is validated and has its own cost. */
 public interface QueueChange extends Procedure, SimpleOperation {
 
-    /** Without a lease, each attempt is granted a new one. */
+    /**
+     * Returns the policy of a request that puts a key into a queue, which is idempotent only with a lease. Without a
+     * lease, each attempt is granted a new one.
+     */
     private static Policy putsKey(long lease) {
         var idempotence = lease == 0 ? Idempotence.NONE : Idempotence.IDEMPOTENT;
         return Policy.write(Priority.LEASE, AuditKind.LOCK, Feature.ETCD, BlockedBy.ANY_ALARM, idempotence);
@@ -42,7 +45,10 @@ public interface QueueChange extends Procedure, SimpleOperation {
         return Policy.write(Priority.LEASE, AuditKind.LOCK, Feature.ETCD, BlockedBy.CORRUPT, Idempotence.IDEMPOTENT);
     }
 
-    /** The command that puts the key also checks the other keys of the lease. */
+    /**
+     * Requires the permissions to read the queue and to write the caller's key. The command that puts the key also
+     * checks the other keys of the lease.
+     */
     private static void requireQueueAccess(Permissions caller, ByteString name, long lease) {
         caller.requireRead(WaitQueues.keyRange(name));
         caller.requireWrite(KeyRange.of(WaitQueues.key(name, lease), ByteString.EMPTY));

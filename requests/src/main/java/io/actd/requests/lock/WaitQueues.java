@@ -36,24 +36,27 @@ final class WaitQueues {
 
     private WaitQueues() {}
 
-    /** Whether the member rejected or dropped the watch. After a compaction, by contrast, the caller reads again and continues. */
+    /**
+     * Returns whether the member rejected or dropped the watch. After a compaction, by contrast, the caller reads again
+     * and continues.
+     */
     static boolean isRejected(WatchResponse response) {
         return response.getCanceled() && response.getCompactRevision() == 0;
     }
 
-    /** The range of all keys under a name, including those that were not written by a lock (spec LK-10). */
+    /** Returns the range of all keys under a name, including those that were not written by a lock (spec LK-10). */
     static KeyRange keyRange(ByteString name) {
         return KeyRange.of(name.concat(ByteString.copyFromUtf8("/")), name.concat(ByteString.copyFromUtf8("0")));
     }
 
-    /** Whether the queue may be searched on any thread. Any number of keys may lie under a name. */
+    /** Returns whether the queue may be searched on any thread. Any number of keys may lie under a name. */
     static boolean isShort(ByteString name, State state) {
         var now = ReadRevision.of(state.store().revision());
         var cost = state.store().reader().readCost(keyRange(name), now, 0, SHORT_QUEUE_BYTES, false);
         return cost.bytes() <= SHORT_QUEUE_BYTES;
     }
 
-    /** Spec LK-1. */
+    /** Returns the key of a waiter: the name, a slash, and the lease ID in hexadecimal (spec LK-1). */
     static ByteString key(ByteString name, long leaseId) {
         return keyRange(name).key().concat(ByteString.copyFromUtf8(Long.toString(leaseId, 16)));
     }
@@ -88,7 +91,10 @@ final class WaitQueues {
         });
     }
 
-    /** With revision 0, the condition is that the key is absent. */
+    /**
+     * Returns a txn that puts the key if it has this create revision. With revision 0, the condition is that the key is
+     * absent.
+     */
     static Txn putIfCreatedAt(long revision, ByteString key, ByteString value, long leaseId) {
         var put = PutRequest.newBuilder().setKey(key).setValue(value).setLease(leaseId);
         return ifCreatedAt(

@@ -23,7 +23,10 @@ public record PhysicalCompact(CompactionRequest request) implements Procedure, D
         return new Compact(request);
     }
 
-    /** If the revision is compacted already, it waits too, for the compactions that were queued before it. */
+    /**
+     * Compacts, and responds once this member has removed the records. If the revision is compacted already, it waits
+     * too, for the compactions that were queued before it.
+     */
     @Override
     public CompletionStage<Message> execute(Call call) {
         var response = call.execute(delegate(), Message.class);

@@ -69,7 +69,10 @@ public interface StoreScan extends Procedure, RootOperation {
         private static final Logger log = LoggerFactory.getLogger(Defragment.class);
         private static final Shared<AtomicBoolean> RUNNING = new Shared<>(processor -> new AtomicBoolean());
 
-        /** It waits for a running compaction, which is still deleting records. */
+        /**
+         * Defragments the store, after any running compaction has deleted its records. It fails with
+         * {@code TOO_MANY_REQUESTS} during another defragmentation.
+         */
         @Override
         public CompletionStage<DefragmentResponse> execute(Call call) {
             EtcdError.TOO_MANY_REQUESTS.throwIf(RUNNING.get(call).getAndSet(true));
@@ -79,7 +82,7 @@ public interface StoreScan extends Procedure, RootOperation {
                     .whenComplete((response, failure) -> RUNNING.get(call).set(false));
         }
 
-        /** Pauses for half of the time, because writes need the same disk. */
+        /** Frees the space of deleted records. Pauses for half of the time, because writes need the same disk. */
         private static DefragmentResponse reclaimSpace(Call call) {
             var store = call.member().state().maintenance();
             long before = store.dbSizeBytes();

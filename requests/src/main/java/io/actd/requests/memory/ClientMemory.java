@@ -58,6 +58,7 @@ public final class ClientMemory {
                 new Owner(client, owner.connection, privileged), absent -> new ClientMemory(member, absent));
     }
 
+    /** Returns the key that was passed to {@link #forClient}, or a placeholder if the client is not known. */
     public Object client() {
         return owner.client;
     }

@@ -14,7 +14,11 @@ public final class FairPool {
     private final Executor executor;
     private final Clock clock;
 
-    /** @param executor has at least {@code parallelism} threads for this pool */
+    /**
+     * Creates a pool that runs at most {@code parallelism} tasks at a time.
+     *
+     * @param executor has at least {@code parallelism} threads for this pool
+     */
     public FairPool(int parallelism, Executor executor, Clock clock) {
         this.threads = new FairSemaphore(used -> used < parallelism, executor, clock);
         this.executor = executor;

@@ -42,6 +42,8 @@ public final class FairSemaphore {
     private boolean sweeping;
 
     /**
+     * Creates a semaphore with no permit in use.
+     *
      * @param hasRoom tells from the permits in use whether another request may start
      * @param executor completes the futures of waiters
      */
@@ -100,8 +102,9 @@ public final class FairSemaphore {
     }
 
     /**
-     * Extrapolates from the time in which the first waiter has moved to the front, but at most to twice that. A burst, or a pause such as an
-     * election, says nothing about the rate of service.
+     * Estimates the wait behind these entries. Extrapolates from the time in which the first waiter has moved to the
+     * front, but at most to twice that. A burst, or a pause such as an election, says nothing about the rate of
+     * service.
      */
     private static long expectedWaitNanos(Collection<Entry> ahead) {
         var first = Iterables.getFirst(ahead, null);

@@ -61,7 +61,12 @@ final class LogWindow {
         return since != 0 && clock.nanoTime() - since > STALL_NANOS && usedCost < maxCost;
     }
 
-    /** @param entriesPerMember the entries that were applied while the command was pending, divided by the number of members */
+    /**
+     * Records the latency and the cost of an applied command, and adjusts the limit at the end of each interval.
+     *
+     * @param entriesPerMember the entries that were applied while the command was pending, divided by the number of
+     *     members
+     */
     synchronized void onApplied(long cost, long startNanos, long nowNanos, long entriesPerMember) {
         if (fullSinceNanos != 0) {
             fullSinceNanos = 0;

@@ -42,6 +42,8 @@ public final class MemoryQueue {
     private boolean sweeping;
 
     /**
+     * Creates an empty queue.
+     *
      * @param budget the pool from which the shares of the waiters take their memory
      * @param config contains {@code actd.scheduler.memory-timeout}
      * @param executor completes the futures of waiters, one at a time

@@ -9,7 +9,11 @@ public final class OverloadException extends RuntimeException {
 
     private final Duration retryAfter;
 
-    /** @param waitNanos how long the task has waited, or would have to */
+    /**
+     * Creates an exception whose retry hint is half of the wait, but between 50 ms and 2 s.
+     *
+     * @param waitNanos how long the task has waited, or would have to
+     */
     public OverloadException(long waitNanos) {
         super(null, null, false, false);
         this.retryAfter = Duration.ofNanos(Math.clamp(waitNanos / 2, MIN_RETRY_NANOS, MAX_RETRY_NANOS));

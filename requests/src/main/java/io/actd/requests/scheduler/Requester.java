@@ -7,6 +7,7 @@ public interface Requester {
         return () -> flow;
     }
 
+    /** Returns the flow in which the task waits, and which is charged for it. */
     Flow flow();
 
     /** Returns the time until the client's deadline; {@link Long#MAX_VALUE} if there is none. */

@@ -151,7 +151,12 @@ public final class RpcMethods {
 
     private RpcMethods() {}
 
-    /** Returns the methods of the core together with those of the extensions, which may replace core methods at their paths. */
+    /**
+     * Returns the methods of the core together with those of the extensions, which may replace core methods at their
+     * paths.
+     *
+     * @throws IllegalArgumentException if two extensions serve the same method
+     */
     public static RpcMethods with(List<RpcMethod<?>> ofExtensions) {
         var methods = new RpcMethods();
         for (var method : Iterables.concat(CORE, ofExtensions)) {
