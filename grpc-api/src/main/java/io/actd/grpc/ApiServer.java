@@ -37,7 +37,8 @@ public final class ApiServer {
     private final StatusGate statusGate;
 
     /**
-     * Loads many classes, so call it while the member is still joining its cluster.
+     * Creates the handlers, without opening a port. This loads many classes, so call it while the member is still
+     * joining its cluster.
      *
      * @param serving whether all client ports accept connections; health checks fail while it is false
      */

@@ -82,7 +82,10 @@ record RequestRouter(
                 && (isHttp2(request) || isStatusOverHttp1(request));
     }
 
-    /** gRPC needs trailers for its status. A web page cannot ask for them, so it cannot evade the checks of the HTTP endpoints. */
+    /**
+     * Returns whether this is a gRPC request for the status that may be served over HTTP/1.1. gRPC needs trailers for
+     * its status. A web page cannot ask for them, so it cannot evade the checks of the HTTP endpoints.
+     */
     private boolean isStatusOverHttp1(HttpRequest request) {
         return gate.servesGrpcOverHttp1(request.getUri().path())
                 && request.getHeader("te")

@@ -55,7 +55,10 @@ public final class JwtTokenProvider implements TokenProvider.Jwt {
             .build();
 
     /**
-     * @param algorithm the algorithm as RFC 7518 names it, e.g. {@code ES256}; tokens signed with another one are rejected
+     * Creates a provider. If it has a signing key, it checks both keys with a test token.
+     *
+     * @param algorithm the algorithm as RFC 7518 names it, e.g. {@code ES256}; tokens signed with another one are
+     *     rejected
      * @param signingKey the private key or shared secret; null if this member only verifies tokens
      * @param verificationKey the public key; the same as {@code signingKey} if that is a shared secret
      * @param ttl time to live of a new token; using the token does not extend it

@@ -28,6 +28,8 @@ public final class PasswordHasher implements Passwords {
     private final FairPool pool;
 
     /**
+     * Creates a hasher that uses a quarter of the CPUs, and at least one.
+     *
      * @param cost the bcrypt work factor, 4 to 31
      */
     public PasswordHasher(int cost, ActorSystem<?> system) {

@@ -12,7 +12,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.SslSessionInfo;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the metadata of a request, header by header. The first value of a name wins. */
+/** Collects the metadata of a request, header by header. The first value of a name wins. Not thread-safe. */
 public final class Metadata {
     /** The units of {@code grpc-timeout}. */
     public static final Map<Character, TimeUnit> TIME_UNITS = Map.of(

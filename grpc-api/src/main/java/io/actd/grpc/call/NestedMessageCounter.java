@@ -26,7 +26,7 @@ public final class NestedMessageCounter {
         if (++count > MAX) throw new RpcException(EtcdError.TOO_MANY_OPS);
     }
 
-    /** Whether an encoded message of this size can exceed the limit. */
+    /** Returns whether an encoded message of this size can exceed the limit. */
     public static boolean mayExceed(int bytes) {
         return bytes / 2 > MAX;
     }

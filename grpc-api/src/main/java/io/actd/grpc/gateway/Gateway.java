@@ -39,7 +39,7 @@ public final class Gateway {
         this.streams = new JsonStreams(processor, bodies, materializer);
     }
 
-    /** The OpenAPI document of the methods served here. */
+    /** Returns the OpenAPI document of the methods served here. */
     public String openApi(String version) {
         return OpenApi.of(version, Maps.transformValues(routes, RpcMethod::descriptor));
     }
@@ -68,8 +68,8 @@ public final class Gateway {
     }
 
     /**
-     * Whether the effective method is POST. A form may override its method in a header, because old proxies pass only
-     * forms.
+     * Returns whether the effective method is POST. A form may override its method in a header, because old proxies
+     * pass only forms.
      */
     private static boolean isPost(HttpRequest request) {
         if (!request.method().equals(HttpMethods.POST)) return false;

@@ -21,9 +21,10 @@ record JsonHeaders(Caller caller, boolean trailers) {
     private static final Pattern INITIAL = Pattern.compile("(?<=^|-)[a-z]");
 
     /**
-     * Throws {@link RpcException} for a malformed timeout or binary header.
+     * Reads the metadata of a JSON request.
      *
      * @param metadata fields that did not arrive as headers
+     * @throws RpcException if a timeout or a binary header is malformed
      */
     static JsonHeaders of(HttpRequest request, Metadata metadata) {
         boolean trailers = false;
@@ -52,7 +53,8 @@ record JsonHeaders(Caller caller, boolean trailers) {
     }
 
     /**
-     * Accepts any integer and a unit, whereas gRPC allows at most eight digits. 0 and an empty value mean no timeout.
+     * Sets the deadline from a timeout header. Accepts any integer and a unit, whereas gRPC allows at most eight
+     * digits. 0 and an empty value mean no timeout.
      */
     private static void addTimeout(String text, Metadata metadata) {
         if (text.isEmpty()) return;

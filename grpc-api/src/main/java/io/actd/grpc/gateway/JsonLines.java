@@ -26,7 +26,7 @@ enum JsonLines implements ResponseFormat {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** etcd3gw 2.7.0, for example, parses each chunk on its own (etcd#11372). */
+    /** Returns true, because clients such as etcd3gw 2.7.0 parse each chunk on its own (etcd#11372). */
     @Override
     public boolean needsChunkPerMessage() {
         return true;
@@ -37,7 +37,10 @@ enum JsonLines implements ResponseFormat {
         return ResponseWriter.split(JsonWriter.result(message.message()));
     }
 
-    /** The head always has a header, and the events are the last field. */
+    /**
+     * Encodes a watch response up to the opening bracket of its events. The head always has a header, and the events
+     * are the last field.
+     */
     @Override
     public byte[] begin(WatchResponse head, int sizeBytes) {
         var line = JsonWriter.result(head);

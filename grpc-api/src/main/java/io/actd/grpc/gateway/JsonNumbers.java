@@ -14,7 +14,11 @@ final class JsonNumbers {
 
     private JsonNumbers() {}
 
-    /** Throws {@link NumberFormatException} if the text is not a JSON number, not an integer, or out of range. */
+    /**
+     * Parses a signed or unsigned 64-bit integer.
+     *
+     * @throws NumberFormatException if the text is not a JSON number, not an integer, or out of range
+     */
     static long parse(String text, boolean signed) {
         if (text.length() > MAX_CHARS || !NUMBER.matcher(text).matches()) throw new NumberFormatException(text);
         var exact = new BigDecimal(text).stripTrailingZeros();

@@ -116,7 +116,7 @@ final class JsonReader {
         }
     }
 
-    /** A field may have its proto name or its JSON name. */
+    /** Returns the fields of a message by both their proto names and their JSON names. */
     private static Map<String, FieldDescriptor> fieldsByName(Descriptor message) {
         var byName = new HashMap<String, FieldDescriptor>();
         for (var field : message.getFields()) {
@@ -158,7 +158,10 @@ final class JsonReader {
         else if (isStrict(message)) throw invalidValue(field);
     }
 
-    /** Unknown names are errors in requests about users and roles, where a misspelled "password" would set the empty one. */
+    /**
+     * Returns whether unknown field names are errors. They are in requests about users and roles, where a misspelled
+     * "password" would set the empty one.
+     */
     private static boolean isStrict(Message.Builder message) {
         var name = message.getDescriptorForType().getFullName();
         return name.startsWith("etcdserverpb.AuthUser")

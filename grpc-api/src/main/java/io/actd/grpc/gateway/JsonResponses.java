@@ -26,7 +26,11 @@ public final class JsonResponses {
 
     private JsonResponses() {}
 
-    /** @param trailers whether the client asked for trailers; the response is then chunked */
+    /**
+     * Returns the response to a unary call that has succeeded.
+     *
+     * @param trailers whether the client asked for trailers; the response is then chunked
+     */
     static HttpResponse ok(byte[] json, boolean trailers) {
         var bytes = ByteString.fromArrayUnsafe(json);
         return trailers
@@ -38,7 +42,9 @@ public final class JsonResponses {
         return StreamedBody.attach(OK, ContentTypes.APPLICATION_JSON, json);
     }
 
-    /** The response to a stream that completed without a message. It has neither a content type nor metadata. */
+    /**
+     * Returns the response to a stream that completed without a message. It has neither a content type nor metadata.
+     */
     static HttpResponse emptyStream() {
         return HttpResponse.create()
                 .withEntity(HttpEntities.createChunked(ContentTypes.NO_CONTENT_TYPE, Source.empty()));
@@ -55,7 +61,7 @@ public final class JsonResponses {
                 response.addHeader(TRAILER), ContentTypes.APPLICATION_JSON, sink -> Source.from(chunks));
     }
 
-    /** The response to a stream that failed before its first message. */
+    /** Returns the response to a stream that failed before its first message. */
     static HttpResponse failedStream(GrpcStatus status) {
         var line = Source.single(ByteString.fromArrayUnsafe(JsonWriter.error(status)));
         return failed(status).withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, line));
@@ -68,7 +74,7 @@ public final class JsonResponses {
                 : response;
     }
 
-    /** Spec errors.md §10. */
+    /** Returns the HTTP status for a gRPC status code (spec errors.md §10). */
     private static StatusCode httpStatus(int grpcCode) {
         return switch (Status.fromCodeValue(grpcCode).getCode()) {
             case OK -> StatusCodes.OK;

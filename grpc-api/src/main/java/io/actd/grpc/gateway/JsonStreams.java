@@ -42,7 +42,10 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies, Materia
                         failure -> JsonResponses.failed(RpcException.of(failure).status(), headers.trailers()));
     }
 
-    /** The HTTP status depends on whether the call fails before its first response, so the stream starts before there is one. */
+    /**
+     * Serves a streaming call with one line of JSON for each response. The HTTP status depends on whether the call
+     * fails before its first response, so the stream starts before there is one.
+     */
     private <Q extends Message> CompletionStage<HttpResponse> lines(
             RpcMethod<Q> method, Source<Q, NotUsed> messages, HttpRequest request, JsonHeaders headers) {
         var running = results(method, messages, headers.caller())
@@ -97,7 +100,10 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies, Materia
         return HttpResponse.create().withStatus(101).addAttribute(Exchanges.WEB_SOCKET, session);
     }
 
-    /** A WebSocket serves only streams. A unary call is ignored, because its response would come after its client has gone. */
+    /**
+     * Serves a streaming call whose requests arrive on a WebSocket. A unary call is ignored, because its response would
+     * come after its client has gone.
+     */
     private <Q extends Message> StreamedBody serveWebSocket(
             RpcMethod<Q> method, Source<ByteString, ?> frames, Caller caller) {
         if (!method.descriptor().isServerStreaming()) return sink -> frames.collectType(ChunkStreamPart.class);

@@ -29,17 +29,17 @@ final class JsonWriter {
         return toBytes(message.getSerializedSize(), out -> write(message, out));
     }
 
-    /** One line of a stream: {@code {"result":…}}. */
+    /** Returns one line of a stream: {@code {"result":…}}. */
     static byte[] result(Message message) {
         return line("result", message.getSerializedSize(), out -> write(message, out));
     }
 
-    /** {@code {"code":…,"message":…}}, a {@code google.rpc.Status}. */
+    /** Encodes a {@code google.rpc.Status}, which has a code and a message. */
     static byte[] status(GrpcStatus status) {
         return toBytes(status.message().length(), out -> write(status, out));
     }
 
-    /** The last line of a stream that failed. */
+    /** Returns the last line of a stream that failed. */
     static byte[] error(GrpcStatus status) {
         return line("error", status.message().length(), out -> write(status, out));
     }

@@ -16,7 +16,11 @@ final class OpenApi {
 
     private OpenApi() {}
 
-    /** @param methods by path */
+    /**
+     * Returns the OpenAPI document of these methods, as JSON.
+     *
+     * @param methods by path
+     */
     static String of(String version, Map<String, MethodDescriptor> methods) {
         return new OpenApi().document(version, methods).toString();
     }
@@ -86,7 +90,7 @@ final class OpenApi {
         }
     }
 
-    /** As {@link JsonWriter} writes it. */
+    /** Describes one value of a field in the schema, as {@link JsonWriter} writes it. */
     private void value(ObjectNode schema, FieldDescriptor field) {
         switch (field.getType()) {
             case MESSAGE -> reference(schema, field.getMessageType());

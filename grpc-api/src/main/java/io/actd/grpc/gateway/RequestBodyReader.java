@@ -89,8 +89,8 @@ record RequestBodyReader(RequestProcessor processor) {
         }
 
         /**
-         * The scanner pulls a chunk only when it has no complete value, so whatever follows a value is part of the last
-         * chunk.
+         * Releases the memory of a complete value, and returns the value. The scanner pulls a chunk only when it has no
+         * complete value, so whatever follows a value is part of the last chunk.
          */
         private ByteString remove(ByteString value) {
             memory.tryResize(Math.clamp(memory.bytes() - value.length(), 0, lastChunkBytes));

@@ -18,7 +18,10 @@ record AccessRules(Set<String> origins, Set<String> hosts) {
     private static final String ANY = "*";
     private static final List<HttpHeader> ANY_ORIGIN_HEADERS = cors(ANY);
 
-    /** Over TLS any host name is accepted, because the certificate already authenticates the server. */
+    /**
+     * Returns whether the request's host name may be served. Over TLS any host name is accepted, because the
+     * certificate already authenticates the server.
+     */
     boolean allowsHost(HttpRequest request) {
         if (hosts.isEmpty()
                 || hosts.contains(ANY)
@@ -27,7 +30,10 @@ record AccessRules(Set<String> origins, Set<String> hosts) {
         return hosts.contains(host);
     }
 
-    /** The body explains the rejection, because the reader may be the operator who configured the list. */
+    /**
+     * Returns the 421 response to a host name that is not in the whitelist. The body explains the rejection, because
+     * the reader may be the operator who configured the list.
+     */
     static HttpResponse misdirected(HttpRequest request) {
         var host = request.getUri().host().address();
         return HttpResponses.plainText(
@@ -73,7 +79,9 @@ record AccessRules(Set<String> origins, Set<String> hosts) {
         return CollectionConverters.asScala(headers).toList();
     }
 
-    /** Java's {@code addHeaders} would copy all headers several times. */
+    /**
+     * Appends the CORS headers through the Scala API. Java's {@code addHeaders} would copy all headers several times.
+     */
     private static HttpResponse with(List<HttpHeader> cors, HttpResponse response) {
         var own = (org.apache.pekko.http.scaladsl.model.HttpResponse) response;
         return own.withHeaders(cors.prependedAll(own.headers()));

@@ -114,7 +114,7 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         return HttpResponses.plainText(503, body + "\n");
     }
 
-    /** {@code /TYPE} runs all checks, {@code /TYPE/NAME} one. */
+    /** Returns the route of a probe, in which {@code /TYPE} runs all checks and {@code /TYPE/NAME} one. */
     private Route probe(String type, Map<String, Check> checks) {
         var all = pathEnd(() -> serve(query -> run(type, "/" + type, checks, query)));
         var one = path(name -> checks.containsKey(name)
@@ -166,7 +166,10 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         return corrupt ? "alarm activated: CORRUPT" : "";
     }
 
-    /** A member that awaits a store is alive, but not ready. */
+    /**
+     * Checks that the member can read, and completes with the error's text, or with "" if it passes. A member that
+     * awaits a store is alive, but not ready.
+     */
     private CompletableFuture<String> read(boolean serializable) {
         var service = processor.info().service();
         var fault = service.error();

@@ -46,6 +46,8 @@ public final class HttpEndpoints {
     private final Function<HttpRequest, CompletionStage<HttpResponse>> routes;
 
     /**
+     * Builds the routes, without opening a port.
+     *
      * @param gateway null if the gateway is disabled
      * @param handlers empty if the gateway is disabled
      * @param serving whether all client ports accept connections; the member is neither healthy nor ready while it is
@@ -108,8 +110,8 @@ public final class HttpEndpoints {
     }
 
     /**
-     * Whether a gateway client may wrongly expect its certificate to authenticate it, as it does over gRPC (spec
-     * wire.md §8.6).
+     * Returns whether a gateway client may wrongly expect its certificate to authenticate it, as it does over gRPC
+     * (spec wire.md §8.6).
      */
     private boolean usesCommonNameOnGateway(HttpRequest request) {
         if (gateway == null

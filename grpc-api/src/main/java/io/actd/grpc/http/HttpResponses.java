@@ -27,7 +27,10 @@ public final class HttpResponses {
 
     private HttpResponses() {}
 
-    /** Rendered verbatim, because pekko-http writes charsets in upper case and some clients compare the string. */
+    /**
+     * Returns a content type that is rendered verbatim, because pekko-http writes charsets in upper case and some
+     * clients compare the string.
+     */
     public static ContentType type(String text) {
         var parts = text.split("/|; ", 3);
         Map<String, String> parameters = parts.length < 3
@@ -45,7 +48,7 @@ public final class HttpResponses {
         return HttpEntities.create(type, body.getBytes(java.nio.charset.StandardCharsets.UTF_8));
     }
 
-    /** Plain text that browsers must not interpret as another type. */
+    /** Returns plain text that browsers must not interpret as another type. */
     static HttpResponse plainText(int status, String body) {
         return text(status, body).addHeader(NO_SNIFFING);
     }
@@ -68,12 +71,12 @@ public final class HttpResponses {
         return concat(get(inner), complete(methodNotAllowed()));
     }
 
-    /** Spec OP-70. */
+    /** Returns the 405 response of an endpoint that serves only GET (spec OP-70). */
     public static HttpResponse methodNotAllowed() {
         return plainText(405, "Method Not Allowed\n").addHeader(RawHeader.create("Allow", "GET"));
     }
 
-    /** A temporary redirect; with {@code withLink}, the body has an HTML link. */
+    /** Returns a temporary redirect; with {@code withLink}, the body has an HTML link. */
     public static HttpResponse redirect(String location, boolean withLink) {
         var redirect = HttpResponse.create()
                 .withStatus(StatusCodes.TEMPORARY_REDIRECT)

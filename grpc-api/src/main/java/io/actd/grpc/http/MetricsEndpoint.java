@@ -34,7 +34,10 @@ record MetricsEndpoint(ApiMetrics metrics) {
                 .withEntity(HttpEntities.create(type, compressed(bytes)));
     }
 
-    /** {@code /debug/vars}: memory statistics in the format of Go's {@code expvar}, which tools read. */
+    /**
+     * Returns the response of {@code /debug/vars}: memory statistics in the format of Go's {@code expvar}, which tools
+     * read.
+     */
     static HttpResponse debugVars() {
         var memory = ManagementFactory.getMemoryMXBean();
         var heap = memory.getHeapMemoryUsage();

@@ -45,7 +45,7 @@ public record RequestTarget(String path, String query) {
         return path.indexOf('%') < 0 ? path : URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
-    /** Where to redirect the client if the path is not normalized, else null (spec wire.md §8.1). */
+    /** Returns where to redirect the client if the path is not normalized, else null (spec wire.md §8.1). */
     @Nullable
     String redirectLocation(boolean gateway) {
         if (gateway && path.equals("/v3")) return "/v3/" + query;

@@ -25,7 +25,11 @@ public record BodyReader(RequestProcessor processor, int maxBytes, GrpcStatus to
         return processor.system().settings().config().getDuration("actd.api.request-receive-timeout");
     }
 
-    /** Returns the body. The stage fails with {@link RpcException}. */
+    /**
+     * Reads the body without blocking. The stage fails with an {@link RpcException} that has {@code tooLarge},
+     * {@code DEADLINE_EXCEEDED} after the {@link #timeout}, {@code TOO_MANY_REQUESTS} if the caller has no memory left,
+     * or {@code CONTEXT_CANCELED} if the body breaks off.
+     */
     public CompletionStage<ByteString> read(HttpRequest request, Caller caller) {
         if (request.entity() instanceof HttpEntity.Strict strict
                 && strict.getData().length() <= maxBytes) {

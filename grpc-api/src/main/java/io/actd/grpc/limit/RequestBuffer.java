@@ -13,6 +13,8 @@ public final class RequestBuffer {
     private int chunks;
 
     /**
+     * Creates an empty buffer.
+     *
      * @param memory the budget that {@link #tryReserve} charges
      */
     public RequestBuffer(MemoryBudgets.Share memory) {

@@ -27,7 +27,7 @@ public interface ApiMetrics extends RequestMetrics {
         PROTOBUF
     }
 
-    /** All metrics, encoded; if null, {@code /metrics} responds with 404. */
+    /** Returns all metrics, encoded; if null, {@code /metrics} responds with 404. */
     default byte @Nullable [] exposition(Format format) {
         return null;
     }

@@ -24,6 +24,7 @@ public record HistogramBuckets(List<Double> bounds) {
     public static final HistogramBuckets HANDLING =
             new HistogramBuckets(List.of(0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0));
 
+    /** Returns {@code count} buckets whose upper bounds begin at {@code first} and double each time. */
     public static HistogramBuckets doubling(double first, int count) {
         return new HistogramBuckets(
                 Stream.iterate(first, bound -> bound * 2).limit(count).toList());

@@ -15,13 +15,17 @@ public final class MetricFamily<D extends DataPoint> {
     private final D discarded;
     private final Map<List<String>, D> series = new ConcurrentHashMap<>();
 
-    /** @param discarded an unregistered data point, which receives the values of series beyond the limits */
+    /**
+     * Wraps a metric that has no series yet.
+     *
+     * @param discarded an unregistered data point, which receives the values of series beyond the limits
+     */
     MetricFamily(StatefulMetric<D, ?> metric, D discarded) {
         this.metric = metric;
         this.discarded = discarded;
     }
 
-    /** The series with these label values; it is exported from the first call on. */
+    /** Returns the series with these label values; it is exported from the first call on. */
     public D with(String... labelValues) {
         var labels = List.of(labelValues);
         var known = series.get(labels);
@@ -30,6 +34,7 @@ public final class MetricFamily<D extends DataPoint> {
         return series.computeIfAbsent(labels, any -> metric.labelValues(labelValues));
     }
 
+    /** Stops exporting the series with these label values, if there is one. */
     public void remove(String... labelValues) {
         series.computeIfPresent(List.of(labelValues), (labels, removed) -> {
             metric.remove(labelValues);

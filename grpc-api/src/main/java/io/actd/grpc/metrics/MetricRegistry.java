@@ -31,7 +31,10 @@ import java.util.function.DoubleSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The Prometheus registry of one member. Metrics without labels are exported from the start, others once they have a series. */
+/**
+ * The Prometheus registry of one member. Metrics without labels are exported from the start, others once they have a
+ * series. Thread-safe.
+ */
 public final class MetricRegistry {
     private static final Counter DISCARDED_COUNTER =
             Counter.builder().name("discarded").withoutExemplars().build();
@@ -52,6 +55,7 @@ public final class MetricRegistry {
         return counters(name, help).with();
     }
 
+    /** Registers a counter with these label names. It keeps its name even if that does not end with {@code _total}. */
     public MetricFamily<CounterDataPoint> counters(String name, String help, String... labels) {
         var counter =
                 named(Counter.builder(), name, help, labels).withoutExemplars().build();
@@ -64,7 +68,10 @@ public final class MetricRegistry {
         return builder.name(name).help(help).labelNames(labels);
     }
 
-    /** The library appends {@code _total} to the name of a counter. Some of etcd's counters lack it, and keep their names this way. */
+    /**
+     * Returns a collector that exports a counter as an untyped metric. The library appends {@code _total} to the name
+     * of a counter. Some of etcd's counters lack it, and keep their names this way.
+     */
     private static Collector untyped(String name, String help, Counter counter) {
         return () -> {
             var snapshot = UnknownSnapshot.builder().name(name).help(help);
@@ -78,7 +85,7 @@ public final class MetricRegistry {
         };
     }
 
-    /** A counter that is read at each scrape; its name ends with {@code _total}. */
+    /** Registers a counter that is read at each scrape; its name ends with {@code _total}. */
     public void counter(String name, String help, DoubleSupplier source) {
         counters(name, help, List.of(), series -> series.call(source.getAsDouble()));
     }
@@ -99,7 +106,7 @@ public final class MetricRegistry {
         return new MetricFamily<>(gauge, DISCARDED_GAUGE);
     }
 
-    /** A gauge that is read at each scrape; the source may be slow, but must not fail. */
+    /** Registers a gauge that is read at each scrape; the source may be slow, but must not fail. */
     public void gauge(String name, String help, DoubleSupplier source) {
         gauges(name, help, List.of(), series -> series.call(source.getAsDouble()));
     }
@@ -110,7 +117,7 @@ public final class MetricRegistry {
                 .register(registry);
     }
 
-    /** A gauge that is always 1, and carries its information in a label. */
+    /** Registers a gauge that is always 1, and carries its information in a label. */
     public void info(String name, String help, String label, String value) {
         gauges(name, help, label).with(value).set(1);
     }
@@ -141,6 +148,7 @@ public final class MetricRegistry {
                 .map(type::cast);
     }
 
+    /** Returns all metrics in an exposition format. The sources of gauges and counters run on this thread. */
     public byte[] scrape(Format format) {
         return switch (format) {
             case TEXT ->
@@ -150,7 +158,10 @@ public final class MetricRegistry {
         };
     }
 
-    /** Scripts match lines such as {@code etcd_server_is_leader 1}, and some collectors drop untyped metrics. */
+    /**
+     * Rewrites the text format so that integers have no fraction, and untyped metrics are counters. Scripts match lines
+     * such as {@code etcd_server_is_leader 1}, and some collectors drop untyped metrics.
+     */
     private static String asEtcd(String text) {
         return ZERO_FRACTION.matcher(text).replaceAll("").replace(" untyped\n", " counter\n");
     }

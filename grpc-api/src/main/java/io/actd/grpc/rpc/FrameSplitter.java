@@ -33,6 +33,8 @@ public final class FrameSplitter extends FlowStage<ByteString, ByteString> {
     private final Duration timeout;
 
     /**
+     * Creates the stage for the body of one call.
+     *
      * @param encoding {@code identity} or {@code gzip}
      * @param maxBytes the largest message, both compressed and uncompressed
      * @param maxMessages 1 for a unary call

@@ -61,7 +61,9 @@ public final class FrameValidator {
         return true;
     }
 
-    /** Stops decompressing at the limit, so that a small message cannot expand into a large one. */
+    /**
+     * Decompresses a message. Stops decompressing at the limit, so that a small message cannot expand into a large one.
+     */
     private static byte[] gunzip(byte[] bytes, int offset, int length, int maxBytes) {
         try (var in = new GZIPInputStream(new ByteArrayInputStream(bytes, offset, length))) {
             byte[] plain = in.readNBytes(maxBytes + 1);
@@ -83,7 +85,7 @@ public final class FrameValidator {
         return new RpcException(GrpcStatus.internal("grpc: received more than one request message for a unary call"));
     }
 
-    /** The prefix of an uncompressed message of {@code sizeBytes}, and its first bytes. */
+    /** Returns the prefix of an uncompressed message of {@code sizeBytes}, and its first bytes. */
     public static byte[] withPrefix(int sizeBytes, byte[] first) {
         return ByteBuffer.allocate(PREFIX_BYTES + first.length)
                 .put((byte) 0)

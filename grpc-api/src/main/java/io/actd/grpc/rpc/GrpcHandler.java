@@ -89,7 +89,11 @@ public final class GrpcHandler {
     private final Supplier<Function<org.apache.pekko.http.javadsl.model.HttpRequest, CompletionStage<HttpResponse>>>
             reflection;
 
-    /** @param serving whether all client ports accept connections */
+    /**
+     * Creates the handler, and registers the counters of all methods.
+     *
+     * @param serving whether all client ports accept connections
+     */
     public GrpcHandler(
             RequestProcessor processor, RpcMethods methods, Materializer materializer, BooleanSupplier serving) {
         this.requestTimeout = BodyReader.timeout(processor);
@@ -111,7 +115,7 @@ public final class GrpcHandler {
                 .of(budget);
     }
 
-    /** True if the path names a method, whatever the content type says. */
+    /** Returns whether the path names a method, whatever the content type says. */
     public boolean hasMethod(HttpRequest request) {
         var names = ImmutableList.copyOf(request.getUri().pathSegments());
         return names.size() >= 2 && methods.of(names.get(0)).containsKey(names.get(1));
@@ -235,7 +239,7 @@ public final class GrpcHandler {
                 .thenApply(frame -> FrameValidator.single(frame, GrpcHeaders.IDENTITY, maxBytes));
     }
 
-    /** The messages of a body as uncompressed frames. */
+    /** Returns the messages of a body as uncompressed frames. */
     private Source<ByteString, NotUsed> frames(HttpRequest request, String encoding, int maxBytes, long maxMessages) {
         return request.entity()
                 .getDataBytes()

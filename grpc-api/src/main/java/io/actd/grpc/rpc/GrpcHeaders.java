@@ -16,7 +16,11 @@ record GrpcHeaders(Caller caller, String encoding) {
     static final String IDENTITY = "identity";
     static final String GZIP = "gzip";
 
-    /** Throws {@link RpcException} for a malformed timeout or an encoding not understood here (spec LM-2). */
+    /**
+     * Reads the metadata of a gRPC request.
+     *
+     * @throws RpcException if the timeout is malformed, or the encoding is not supported (spec LM-2)
+     */
     static GrpcHeaders of(HttpRequest request) {
         var headers = request.headers();
         var metadata = new Metadata();

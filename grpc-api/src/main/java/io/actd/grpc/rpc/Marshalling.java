@@ -65,7 +65,7 @@ final class Marshalling {
         this.writer = protocol.second();
     }
 
-    /** Responses are only written, so any parser does. */
+    /** Returns a placeholder for the parser of responses, which are only written. */
     @SuppressWarnings("unchecked")
     private static Parser<Message> responseParser() {
         return (Parser<Message>) (Parser<?>) WatchResponse.parser();
@@ -89,7 +89,11 @@ final class Marshalling {
         return Status.fromCodeValue(status.code()).withDescription(status.message());
     }
 
-    /** @param frame uncompressed, and checked by {@link FrameValidator} */
+    /**
+     * Decodes a request on this thread.
+     *
+     * @param frame uncompressed, and checked by {@link FrameValidator}
+     */
     <Q extends Message> Q unmarshal(ByteString frame, Parser<Q> parser) {
         // pekko-grpc passes a slice on, whose array can only be had as a copy.
         if (frame.length() > MAX_COPIED_BYTES)
@@ -131,7 +135,7 @@ final class Marshalling {
             this.parser = parser;
         }
 
-        /** Copies every field, so that a single key does not keep the memory of a whole request. */
+        /** Parses a request. Copies every field, so that a single key does not keep the memory of a whole request. */
         @Override
         public Q deserialize(ByteString data) {
             return parse(data.toArrayUnsafe(), 0);

@@ -132,7 +132,10 @@ final class Admission implements Requester {
         else exchange.fail(RpcException.noMemory());
     }
 
-    /** A flood of small requests would never leave room for a large one, so it pauses until one upload of its connection runs. */
+    /**
+     * Returns whether this request must wait for one whose body has yet to arrive. A flood of small requests would
+     * never leave room for a large one, so it pauses until one upload of its connection runs.
+     */
     private boolean yieldsToUpload() {
         return connection.queues.incomplete.hasWaiters(share) && connection.uploadBytes == 0 && !share.isNearlyUnused();
     }
@@ -169,7 +172,10 @@ final class Admission implements Requester {
         });
     }
 
-    /** Returns -1 until gRPC's prefix has arrived, and {@link Long#MAX_VALUE} for a body without a length. */
+    /**
+     * Returns the size that the client has declared for the body, or for its first gRPC frame. Returns -1 until gRPC's
+     * prefix has arrived, and {@link Long#MAX_VALUE} for a body without a length.
+     */
     private long declaredBytes() {
         if (head.isGrpc()) return exchange.body.firstFrameBytes();
         var length = Longs.tryParse(Objects.requireNonNullElse(head.field("content-length"), ""));

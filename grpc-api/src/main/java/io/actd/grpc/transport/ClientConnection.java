@@ -127,7 +127,7 @@ final class ClientConnection extends ChannelDuplexHandler {
         return new Caller.Origin(address, of.memory, lifetime, eventLoop);
     }
 
-    /** A request with the attributes of this connection. Unlike headers, a client cannot forge them. */
+    /** Returns a request with the attributes of this connection. Unlike headers, a client cannot forge them. */
     HttpRequest template() {
         return template;
     }
@@ -205,7 +205,7 @@ final class ClientConnection extends ChannelDuplexHandler {
                 .log("rejected connection on client endpoint");
     }
 
-    /** A decoder has produced a message, so it no longer buffers the bytes of earlier reads. */
+    /** Records that a decoder has produced a message, and so no longer buffers the bytes of earlier reads. */
     void onDecoded() {
         if (undecodedBytes > uncountedBytes) undecoded.tryResize(0);
         undecodedBytes = 0;
@@ -213,7 +213,7 @@ final class ClientConnection extends ChannelDuplexHandler {
         framesInTurn++;
     }
 
-    /** A decoder holds this much more than the bytes that it has read. */
+    /** Records that a decoder holds this much more than the bytes that it has read. */
     void addUndecoded(long bytes) {
         undecodedBytes += bytes;
     }
@@ -238,7 +238,7 @@ final class ClientConnection extends ChannelDuplexHandler {
         context.fireChannelReadComplete();
     }
 
-    /** Decoders request more input although auto-read is off. */
+    /** Passes on a request for input only while auto-read is on. Decoders make such requests even while it is off. */
     @Override
     public void read(ChannelHandlerContext context) {
         if (channel.config().isAutoRead()) context.read();
@@ -268,7 +268,7 @@ final class ClientConnection extends ChannelDuplexHandler {
         return all.usedBytes() + bytes <= all.limitBytes() / 4 && share.tryAcquire(bytes);
     }
 
-    /** Backpressure for protocols without flow control. */
+    /** Pauses or resumes reading from the socket, as backpressure for protocols without flow control. */
     void pauseReading(boolean pause) {
         paused = pause;
         updateReading();
@@ -281,17 +281,17 @@ final class ClientConnection extends ChannelDuplexHandler {
         rejectedTimeoutNanos = timeoutNanos;
     }
 
-    /** Whether a request was rejected recently although it had about this much time. */
+    /** Returns whether a request was rejected recently although it had about this much time. */
     boolean isOverloaded(long timeoutNanos) {
         return timeoutNanos / 2 <= rejectedTimeoutNanos && overloadedUntilNanos - System.nanoTime() > 0;
     }
 
-    /** Whether the member leaves the client's bytes in the socket for now. */
+    /** Returns whether the member leaves the client's bytes in the socket for now. */
     boolean isPaused() {
         return !channel.config().isAutoRead();
     }
 
-    /** False if the last read has emptied the socket, and new bytes will be read as they arrive. */
+    /** Returns whether bytes may be waiting in the socket, because the last read was full or reading is paused. */
     boolean mayHaveUnreadBytes() {
         return lastReadWasFull || isPaused();
     }

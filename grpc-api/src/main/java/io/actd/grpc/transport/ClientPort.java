@@ -202,7 +202,7 @@ public final class ClientPort {
         throw bound.cause() instanceof IOException e ? e : new IOException(bound.cause());
     }
 
-    /** A process that crashes leaves its socket file behind. Regular files and sockets in use are kept. */
+    /** Deletes the socket file that a crashed process has left behind. Regular files and sockets in use are kept. */
     private static void deleteIfStale(UnixDomainSocketAddress address) throws IOException {
         var path = address.getPath();
         if (!Files.exists(path)
@@ -239,18 +239,22 @@ public final class ClientPort {
         return Objects.requireNonNull(queues.get(loop));
     }
 
-    /** Whether connections with waiting requests should slow down their clients. */
+    /** Returns whether connections with waiting requests should slow down their clients. */
     boolean isMemoryScarce() {
         var all = memory.total(MemoryBudgets.Budget.CONNECTIONS);
         return all.usedBytes() > all.limitBytes() / 2;
     }
 
-    /** The number of open connections. */
+    /** Returns the number of open connections. */
     public int connectionCount() {
         return connections.size();
     }
 
-    /** The TCP port; if port 0 was requested, the one that the system chose. */
+    /**
+     * Returns the TCP port; if port 0 was requested, the one that the system chose.
+     *
+     * @throws ClassCastException if this is a Unix socket
+     */
     public int port() {
         return ((InetSocketAddress) address).getPort();
     }
@@ -272,7 +276,10 @@ public final class ClientPort {
         return clientsNotified.applyToEither(closed, done -> done);
     }
 
-    /** Drains the port, and closes the connections that are still open after {@code grace}. */
+    /**
+     * Drains the port, and closes the connections that are still open after {@code grace}. The stage completes when the
+     * port's threads have ended, and never fails.
+     */
     public CompletionStage<Done> stop(Duration grace) {
         drain().thenRun(() -> {
             if (!loops.isShuttingDown()) loops.schedule(this::close, grace.toNanos(), TimeUnit.NANOSECONDS);
@@ -280,7 +287,7 @@ public final class ClientPort {
         return closed;
     }
 
-    /** An event loop closes its channels when it shuts down. */
+    /** Shuts down the event loops, which close their channels. The future completes when they have ended. */
     private CompletableFuture<Done> close() {
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         return closed;

@@ -27,7 +27,11 @@ final class ConnectionLimit {
     private final NavigableMap<Integer, SequencedSet<Client>> byCount = new TreeMap<>();
     private int open;
 
-    /** @param maxPerAddress 0 for no limit */
+    /**
+     * Creates the limits of one port.
+     *
+     * @param maxPerAddress 0 for no limit
+     */
     ConnectionLimit(int maxConnections, int maxPerAddress) {
         this.maxPerAddress = maxPerAddress == 0 ? Integer.MAX_VALUE : maxPerAddress;
         this.maxConnections = maxConnections;

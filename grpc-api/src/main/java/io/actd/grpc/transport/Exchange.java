@@ -66,18 +66,29 @@ abstract class Exchange {
         this.sender = new ResponseSender(this, connection);
     }
 
-    /** @param last whether the response has no body */
+    /**
+     * Writes the status and the headers of the response.
+     *
+     * @param last whether the response has no body
+     */
     abstract ChannelFuture writeHeaders(HttpResponse response, boolean last);
 
-    /** @param remainingBytes see {@link io.actd.requests.ResponseSink#write} */
+    /**
+     * Writes a part of the response's body.
+     *
+     * @param remainingBytes see {@link io.actd.requests.ResponseSink#write}
+     */
     abstract ChannelFuture writeData(ByteBuf bytes, long remainingBytes);
 
     abstract ChannelFuture writeEnd(List<Tuple2<String, String>> trailers);
 
-    /** The handler has read or discarded this many bytes of the request, so the client may send more. */
+    /** Lets the client send more, because the handler has read or discarded this many bytes of the request. */
     abstract void onConsumed(int bytes);
 
-    /** Called when the response is written, the request is complete, or the handler stops reading it. */
+    /**
+     * Ends the exchange if nothing is left to read or write. Called when the response is written, the request is
+     * complete, or the handler stops reading it.
+     */
     abstract void closeIfDone();
 
     /** Notifies the client that the exchange has failed, and closes it. */
@@ -94,7 +105,7 @@ abstract class Exchange {
     /** Changes the number of requests whose clients should send nothing, because their bodies have no memory yet. */
     void addWaitingBodies(int change) {}
 
-    /** The client may send this many bytes at once, and then as many as are consumed. */
+    /** Lets the client send this many bytes at once, and then as many as are consumed. */
     void allow(int bytes) {}
 
     /** Returns how long a request that is being read has waited in the TCP connection, as far as that is known. */
@@ -102,7 +113,7 @@ abstract class Exchange {
         return 0;
     }
 
-    /** A request with the protocol and the attributes of this one. */
+    /** Returns a request with the protocol and the attributes of this one. */
     HttpRequest template() {
         return connection.template();
     }
@@ -119,7 +130,7 @@ abstract class Exchange {
         return lifetime.closed().isDone();
     }
 
-    /** Whether the request has yet to reach the handler. */
+    /** Returns whether the request has yet to reach the handler. */
     final boolean isNew() {
         return admission != null;
     }
@@ -128,7 +139,10 @@ abstract class Exchange {
         return admission != null && admission.isUnary();
     }
 
-    /** False if the port does not serve this request yet, or if there is no memory for the metadata. */
+    /**
+     * Begins the admission of a request. Returns false if the port does not serve it yet, or if there is no memory for
+     * the metadata.
+     */
     final boolean open(RequestHead request) {
         if (!connection.port.endpoint.gate().admits(request)) return false;
         var opened = new Admission(this, request);
@@ -229,7 +243,10 @@ abstract class Exchange {
         respond(reason.response);
     }
 
-    /** May be called on any thread. A stream whose response has begun ends with its error instead of a reset. */
+    /**
+     * Makes the client of a refused call try another member. May be called on any thread. A stream whose response has
+     * begun ends with its error instead of a reset.
+     */
     private void onRefused(ClientType type) {
         connection.runOnLoop(() -> {
             connection.moveClient(type);

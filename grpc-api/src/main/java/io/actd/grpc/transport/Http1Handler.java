@@ -86,7 +86,10 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
         pipeline.addLast(new HttpRequestDecoder(config), new HttpResponseEncoder(), handler);
     }
 
-    /** Netty limits the bytes of a header block, but a short field takes many times its length. */
+    /**
+     * Returns a factory that charges the connection for each header field. Netty limits the bytes of a header block,
+     * but a short field takes many times its length.
+     */
     private HttpHeadersFactory counting(DefaultHttpHeadersFactory factory) {
         return factory.withNameValidator(name -> {
             connection.addUndecoded(FIELD_BYTES);
@@ -307,7 +310,10 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
             if (!isClosed()) updateReading();
         }
 
-        /** The rest of a request is read after its response: closing with unread input would reset the connection. */
+        /**
+         * Closes a complete exchange, and then closes the connection or serves its next request. The rest of a request
+         * is read after its response: closing with unread input would reset the connection.
+         */
         @Override
         void closeIfDone() {
             if (!sender.isComplete() || isClosed()) return;

@@ -32,7 +32,10 @@ final class Http2Backlog {
         return present ? Math.max(0, System.nanoTime() - sinceNanos - 2 * tickNanos()) : 0;
     }
 
-    /** Grows with the backlog, because grpc-go stops reading while 50 acknowledgements are unsent. */
+    /**
+     * Returns the interval between pings. It grows with the backlog, because grpc-go stops reading while 50
+     * acknowledgements are unsent.
+     */
     private long tickNanos() {
         return Math.max(MIN_TICK_NANOS, (System.nanoTime() - sinceNanos) / 10);
     }
@@ -44,7 +47,7 @@ final class Http2Backlog {
         scheduleTick(context, MIN_TICK_NANOS);
     }
 
-    /** Ignores the payloads of other pings. */
+    /** Records that all unread bytes were sent after this ping. Ignores the payloads of other pings. */
     void onPingAck(long sentNanos) {
         if (sentNanos - sinceNanos > 0 && System.nanoTime() - sentNanos >= 0) sinceNanos = sentNanos;
     }

@@ -60,7 +60,7 @@ final class Http2Exchange extends Exchange {
         this.stream = stream;
     }
 
-    /** False if the stream was reset. */
+    /** Checks the headers of a new stream, and begins its admission. Returns false if the stream was reset. */
     boolean open(Http2Headers headers) {
         if (handler.hasTooManyStreams()) {
             connection.reportExceeded(Limit.CALLS);
@@ -113,7 +113,10 @@ final class Http2Exchange extends Exchange {
         handler.addWaitingBodies(context, change);
     }
 
-    /** A surplus of at least the initial window makes Netty send the update now, and keeps the stream open if that window shrinks. */
+    /**
+     * Enlarges the stream's flow-control window by more than {@code bytes}. A surplus of at least the initial window
+     * makes Netty send the update now, and keeps the stream open if that window shrinks.
+     */
     @Override
     void allow(int bytes) {
         try {
@@ -165,13 +168,16 @@ final class Http2Exchange extends Exchange {
         }
     }
 
-    /** Netty closes a stream that both sides have ended. NO_ERROR asks the client to stop sending (RFC 9113 §8.1). */
+    /**
+     * Resets a stream whose response is complete while the client still sends a body that nobody reads. Netty closes a
+     * stream that both sides have ended. NO_ERROR asks the client to stop sending (RFC 9113 §8.1).
+     */
     @Override
     void closeIfDone() {
         if (sender.isComplete() && body.isDiscarding() && !body.isComplete()) reset(NO_ERROR);
     }
 
-    /** INTERNAL_ERROR leaves open whether the request was executed. */
+    /** Resets the stream with INTERNAL_ERROR, which leaves open whether the request was executed. */
     @Override
     void reset() {
         reset(INTERNAL_ERROR);

@@ -254,7 +254,10 @@ final class Http2Handler extends Http2ConnectionHandler {
         updateInitialWindow(context);
     }
 
-    /** Sends one change at a time, because Netty remembers each until the client acknowledges it. */
+    /**
+     * Narrows the initial window of streams while many bodies wait or memory is scarce, and restores it afterwards.
+     * Sends one change at a time, because Netty remembers each until the client acknowledges it.
+     */
     private void updateInitialWindow(ChannelHandlerContext context) {
         boolean wanted =
                 waitingBodies > 0 && (narrow || waitingBodies >= MANY_WAITING_BODIES || client.port.isMemoryScarce());
@@ -324,7 +327,10 @@ final class Http2Handler extends Http2ConnectionHandler {
             if (++settingsFrames > MAX_SETTINGS_FRAMES) throw flood();
         }
 
-        /** Netty would reject a stream without creating it, with the effect that {@link HeadersDecoder} describes. */
+        /**
+         * Records that the client has the settings, and lifts Netty's own limit on streams. Netty would reject a stream
+         * without creating it, with the effect that {@link HeadersDecoder} describes.
+         */
         @Override
         public void onSettingsAckRead(ChannelHandlerContext context) throws Http2Exception {
             connection().remote().maxActiveStreams(Integer.MAX_VALUE);

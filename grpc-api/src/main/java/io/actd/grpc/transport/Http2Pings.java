@@ -36,7 +36,7 @@ final class Http2Pings {
         if (nextCheck != null) nextCheck.cancel(false);
     }
 
-    /** Any bytes show that the client is alive. */
+    /** Records that bytes have arrived, which shows that the client is alive. */
     void onReceived() {
         receivedSinceCheck = true;
     }

@@ -63,7 +63,10 @@ final class Http2Shutdown extends Http2ConnectionAdapter {
         if (lastStreamSent) closeIfIdle();
     }
 
-    /** A client that still reads a response sends window updates. A closed socket would answer them with a reset. */
+    /**
+     * Closes a connection without streams, after a delay if one has ended during the shutdown. A client that still
+     * reads a response sends window updates. A closed socket would answer them with a reset.
+     */
     private void closeIfIdle() {
         if (handler.connection().numActiveStreams() > 0 || !context.channel().isActive()) return;
         client.schedule(context.channel()::close, anyStreamClosed ? ClientPort.LINGER : Duration.ZERO);

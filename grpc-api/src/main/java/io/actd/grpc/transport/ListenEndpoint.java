@@ -22,6 +22,8 @@ public record ListenEndpoint(
             alpn(ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1);
 
     /**
+     * Checks that the endpoint serves some kind of connection.
+     *
      * @throws IllegalArgumentException if neither plaintext nor TLS is served
      */
     public ListenEndpoint {

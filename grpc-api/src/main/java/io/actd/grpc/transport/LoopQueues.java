@@ -67,7 +67,10 @@ final class LoopQueues {
         if (++queued > MAX_QUEUED || memoryIsScarce.getAsBoolean()) runTurn();
     }
 
-    /** Unlike a submitted task, a scheduled one cannot run twice without a poll in between. */
+    /**
+     * Schedules the next iteration, unless one is scheduled already. Unlike a submitted task, a scheduled one cannot
+     * run twice without a poll in between.
+     */
     private void scheduleIteration() {
         if (iterationScheduled || loop.isShuttingDown()) return;
         iterationScheduled = true;

@@ -25,12 +25,15 @@ final class MessageFramer {
         this.webSocket = webSocket;
     }
 
-    /** RFC 9112 §7.1. */
+    /** Returns a framer that sends each message as one HTTP/1.1 chunk (RFC 9112 §7.1). */
     static MessageFramer httpChunks(ChannelOutboundInvoker out) {
         return new MessageFramer(out, false);
     }
 
-    /** RFC 6455 §5.2. Each message must be a line. As in etcd, its frame omits the line feed. */
+    /**
+     * Returns a framer that sends each message as one WebSocket frame (RFC 6455 §5.2). Each message must be a line. As
+     * in etcd, its frame omits the line feed.
+     */
     static MessageFramer webSocketFrames(ChannelOutboundInvoker out) {
         return new MessageFramer(out, true);
     }

@@ -58,7 +58,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
                 .remove(this);
     }
 
-    /** Not reading hides that the client has left, so a waiting task still counts against the limits on connections. */
+    /**
+     * Runs a task of the TLS handshake on a pool, and pauses reading until its turn. Not reading hides that the client
+     * has left, so a waiting task still counts against the limits on connections.
+     */
     private void runHandshakeTask(Runnable task) {
         connection.pauseReading(true);
         var flow = new Flow(Operation.Priority.NORMAL, ClientConnection.addressOf(connection.channel), connection.port);
@@ -68,7 +71,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         });
     }
 
-    /** Returns false if it has closed the connection instead. */
+    /** Replaces this handler with those of HTTP/1 or HTTP/2. Returns false if it has closed the connection instead. */
     private boolean startHttp(ChannelHandlerContext context, boolean http2) {
         if (!context.channel().isOpen()
                 || (http2

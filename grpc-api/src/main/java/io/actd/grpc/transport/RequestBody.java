@@ -54,7 +54,7 @@ final class RequestBody {
         this.unread = new RequestBuffer(connection.memory);
     }
 
-    /** Must precede the first bytes. */
+    /** Charges the unread bytes to this share. It must be called before the first bytes arrive. */
     void chargeTo(MemoryBudgets.Share memory) {
         if (memory != connection.memory) unread = new RequestBuffer(memory);
     }
@@ -94,7 +94,7 @@ final class RequestBody {
         collectedBytes = needed;
     }
 
-    /** Whether the client has sent more than it has declared. */
+    /** Returns whether the client has sent more than it has declared. */
     boolean isTooLong() {
         return wholeBytes >= 0 && unreadBytes() > 0;
     }
@@ -139,13 +139,13 @@ final class RequestBody {
         return true;
     }
 
-    /** A body that is complete needs no stream. */
+    /** Returns the body as a strict entity if it is complete, and otherwise as a stream. */
     RequestEntity entity(ContentType type) {
         if (failure != null) return HttpEntities.createChunked(type, Source.failed(failure));
         return complete ? HttpEntities.create(type, take()) : HttpEntities.createChunked(type, source());
     }
 
-    /** Reads only on demand, so no stream buffer holds bytes that are not counted. */
+    /** Returns the body as a stream. Reads only on demand, so no stream buffer holds bytes that are not counted. */
     Source<ByteString, NotUsed> source() {
         return PullSource.of(() -> CompletableFuture.completedFuture(this), RequestBody::read, RequestBody::cancel)
                 .mapMaterializedValue(notUsed -> {
@@ -191,7 +191,10 @@ final class RequestBody {
         return bytes;
     }
 
-    /** Without a reader, the client would wait for flow control forever. */
+    /**
+     * Discards an incomplete body that the handler has not begun to read. Without a reader, the client would wait for
+     * flow control forever.
+     */
     void discardIfIgnored() {
         if (!complete && !materialized) discard();
     }

@@ -85,7 +85,11 @@ public final class RequestClassifier {
         return routes.getOrDefault(head.path(), head.isPut() ? put : OTHER);
     }
 
-    /** @param connection has the attributes of the connection */
+    /**
+     * Returns whose share a request with this token uses.
+     *
+     * @param connection has the attributes of the connection
+     */
     Client client(HttpRequest connection, @Nullable String token) {
         var metadata = new Metadata();
         if (token != null) metadata.add("token", token);
@@ -99,7 +103,7 @@ public final class RequestClassifier {
         return processor != null && route.mayWrite ? processor.scheduler().log().overload(flow, remainingNanos) : null;
     }
 
-    /** See {@link RequestProcessor#recordUnserved}. */
+    /** Records a request that has not become a call; see {@link RequestProcessor#recordUnserved}. */
     void recordUnserved(Flow flow, long queuedNanos, boolean rejected) {
         if (processor != null) processor.recordUnserved(flow, queuedNanos, rejected);
     }

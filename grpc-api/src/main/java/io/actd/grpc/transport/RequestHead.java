@@ -46,7 +46,7 @@ final class RequestHead {
             this.response = GrpcResponses.failed(status).withStatus(httpStatus);
         }
 
-        /** For a client that would not show a gRPC status. */
+        /** Creates a rejection in plain text, for a client that would not show a gRPC status. */
         RejectedException(int httpStatus, String text) {
             super(text, null, false, false);
             this.response = HttpResponse.create().withStatus(httpStatus).withEntity(text + "\n");
@@ -117,8 +117,11 @@ final class RequestHead {
     }
 
     /**
+     * Builds the request for the handler.
+     *
      * @param template has the protocol and the attributes of the connection
      * @param body creates the entity of the given type
+     * @throws RejectedException if it has too many fields or an unknown method, or is malformed
      */
     HttpRequest toRequest(
             HttpRequest template,
@@ -153,7 +156,7 @@ final class RequestHead {
                         || "+;".indexOf(contentType.charAt(GRPC_TYPE.length())) >= 0);
     }
 
-    /** Uses Scala's constructor, because each method of the Java API would copy the request. */
+    /** Builds a gRPC request. Uses Scala's constructor, because each method of the Java API would copy the request. */
     @SuppressWarnings("unchecked") // each type of the Java API is implemented by the Scala type of the same name
     private HttpRequest grpcRequest(
             HttpRequest template,
@@ -192,7 +195,10 @@ final class RequestHead {
         return (Map<AttributeKey<?>, Object>) attributes.updated((AttributeKey<?>) key, value);
     }
 
-    /** In gRPC the path is the name {@code /service/method}, not a URL, and the authority is ignored. */
+    /**
+     * Returns the URI for the name of a gRPC method. In gRPC the path is the name {@code /service/method}, not a URL,
+     * and the authority is ignored.
+     */
     static Uri grpcUri(String name) {
         int slash = name.lastIndexOf('/');
         return UNKNOWN_HOST.addPathSegment(name.substring(1, slash)).addPathSegment(name.substring(slash + 1));
@@ -210,7 +216,10 @@ final class RequestHead {
                 .port(origin.port());
     }
 
-    /** An absent or malformed authority becomes a host that does not exist. HTTP/1.0 needs none. */
+    /**
+     * Returns a URI with the request's authority. An absent or malformed authority becomes a host that does not exist.
+     * HTTP/1.0 needs none.
+     */
     private Uri origin(String scheme) {
         try {
             var origin = authority == null ? UNKNOWN_HOST : Uri.create(scheme + "://" + authority);

@@ -78,7 +78,7 @@ final class ResponseSender implements ResponseSink {
         this.connection = connection;
     }
 
-    /** Whether the whole response is written to the socket. */
+    /** Returns whether the whole response is written to the socket. */
     boolean isComplete() {
         return complete;
     }
@@ -87,7 +87,11 @@ final class ResponseSender implements ResponseSink {
         return stream != null;
     }
 
-    /** @param headersOnly whether the request is a HEAD */
+    /**
+     * Starts to send a response. It is discarded if the exchange has closed, or if there is no memory to stream it.
+     *
+     * @param headersOnly whether the request is a HEAD
+     */
     void send(HttpResponse response, boolean headersOnly) {
         if (exchange.isClosed()) {
             discard(response);
@@ -151,7 +155,10 @@ final class ResponseSender implements ResponseSink {
         return writeBuffer(buffer.writerIndex(length), remainingBytes);
     }
 
-    /** While memory is plentiful, the source continues without waiting for the socket, so that one system call writes many buffers. */
+    /**
+     * Writes a buffer of a streamed body, and completes when the next may follow. While memory is plentiful, the source
+     * continues without waiting for the socket, so that one system call writes many buffers.
+     */
     private CompletableFuture<Void> writeBuffer(ByteBuf buffer, long remainingBytes) {
         int length = buffer.readableBytes();
         var memory = exchange.memory();
@@ -165,7 +172,10 @@ final class ResponseSender implements ResponseSink {
         return CONTINUE;
     }
 
-    /** The future completes when the buffer is written to the socket, or dropped because it is too late. */
+    /**
+     * Writes a buffer on the event loop. The future completes when the buffer is written to the socket, or dropped
+     * because it is too late.
+     */
     private CompletableFuture<Void> writeOnLoop(
             ByteBuf buffer, long remainingBytes, Consumer<ChannelFuture> onStarted) {
         var over = new CompletableFuture<Void>();
@@ -197,7 +207,10 @@ final class ResponseSender implements ResponseSink {
         trailers = CollectionConverters.asJava(trailer.headers());
     }
 
-    /** Netty would copy each frame to a direct buffer of its own. Large responses are left to that, so that they are not held twice. */
+    /**
+     * Copies a small body into one I/O buffer, and wraps a large one. Netty would copy each frame to a direct buffer of
+     * its own. Large responses are left to that, so that they are not held twice.
+     */
     private ByteBuf toBuffer(ByteString bytes) {
         int length = bytes.length();
         if (length <= MAX_WRITE_AHEAD_BYTES) {
@@ -221,7 +234,10 @@ final class ResponseSender implements ResponseSink {
         connection.flushSoon();
     }
 
-    /** The handler accounts for the memory of streamed and large responses. If a write stalls, the connection takes that over. */
+    /**
+     * Charges a write to the connection if it takes more than half of the request timeout. The handler accounts for the
+     * memory of streamed and large responses. If a write stalls, the connection takes that over.
+     */
     private void countIfStalled(ChannelFuture written, int bytes) {
         var timer = connection.schedule(
                 () -> {

@@ -121,7 +121,10 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
         exchange.close();
     }
 
-    /** A client that has sent no request yet would delay the shutdown. */
+    /**
+     * Aborts the connection a while after the port has begun to shut down. A client that has sent no request yet would
+     * delay the shutdown.
+     */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event == ClientPort.Event.SHUTDOWN) connection.schedule(connection::abort, SHUTDOWN_TIMEOUT);
@@ -166,7 +169,10 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
             this.frames = MessageFramer.webSocketFrames(connection.channel);
         }
 
-        /** RFC 6455 §5.5.3 allows skipping pongs, which a client that does not read could pile up. */
+        /**
+         * Answers a ping after the current message, or not at all if the connection is not writable. RFC 6455 §5.5.3
+         * allows skipping pongs, which a client that does not read could pile up.
+         */
         void pong(byte[] payload) {
             if (frames.isWithinMessage()) unanswered = payload;
             else if (connection.channel.isWritable()) writePong(payload);
