@@ -24,14 +24,18 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Collects what the extensions add to one member. Extensions call it only during {@link Extension#setUp}. Afterwards the node passes
- * the result to the core, and runs the tasks.
+ * Collects what the extensions add to one member. Extensions call it only during {@link Extension#setUp}. Afterwards
+ * the node passes the result to the core, and runs the tasks. Not thread-safe.
  */
 public final class MemberSetup {
     /** A step in the start of a member. It may block. */
     @FunctionalInterface
     public interface StartTask {
-        /** @throws IOException to fail the start, with a message for the operator */
+        /**
+         * Runs the step on a member that has opened its store.
+         *
+         * @throws IOException to fail the start, with a message for the operator
+         */
         void run(OpenedMember member) throws IOException;
     }
 
@@ -57,7 +61,11 @@ public final class MemberSetup {
         this.environment = environment;
     }
 
-    /** Sets up these extensions, in order, for one member. */
+    /**
+     * Sets up these extensions, in order, for one member.
+     *
+     * @throws java.io.UncheckedIOException if an extension fails the start
+     */
     public static MemberSetup of(
             List<Extension> extensions, Flags flags, MetricRegistry metrics, Environment environment) {
         var setup = new MemberSetup(flags, metrics, environment);
@@ -147,12 +155,20 @@ public final class MemberSetup {
         return new MemberExtensions(state, memberListeners, controller);
     }
 
-    /** Returns what the extensions add to the requests and the transports. */
+    /**
+     * Returns what the extensions add to the requests and the transports.
+     *
+     * @throws IllegalArgumentException if two extensions have added the same method
+     */
     public ApiExtensions forApi() {
         return new ApiExtensions(RpcMethods.with(methods), callListeners, httpHandlers);
     }
 
-    /** Runs the tasks of {@link #onOpened}, and stops at the first that fails. */
+    /**
+     * Runs the tasks of {@link #onOpened}, and stops at the first that fails.
+     *
+     * @throws IOException with that task's message for the operator
+     */
     public void opened(OpenedMember member) throws IOException {
         for (var task : openedTasks) task.run(member);
     }
@@ -162,7 +178,11 @@ public final class MemberSetup {
         closedTasks.forEach(Runnable::run);
     }
 
-    /** Runs the tasks of {@link #onServing}, and stops at the first that fails. */
+    /**
+     * Runs the tasks of {@link #onServing}, and stops at the first that fails.
+     *
+     * @throws IOException with that task's message for the operator
+     */
     public void serving(OpenedMember member) throws IOException {
         for (var task : servingTasks) task.run(member);
     }

@@ -44,7 +44,11 @@ public record Url(String scheme, String host, String port, String text) {
                 scheme, bracketed ? host.substring(1, host.length() - 1) : host, authority.substring(colon + 1), text);
     }
 
-    /** Parses a comma-separated list, and returns it sorted and without duplicates. */
+    /**
+     * Parses a comma-separated list, and returns it sorted and without duplicates.
+     *
+     * @throws BadValueException if an element is empty or not a valid URL
+     */
     public static List<Url> parseList(String given) throws BadValueException {
         var texts = new TreeSet<String>();
         for (var part : given.split(",", -1)) texts.add(part.trim());
@@ -53,7 +57,11 @@ public record Url(String scheme, String host, String port, String text) {
         return List.copyOf(urls);
     }
 
-    /** Parses {@code n1=url,n2=url,n2=url} into peer URLs by member name, in the order given. Skips empty elements. */
+    /**
+     * Parses {@code n1=url,n2=url,n2=url} into peer URLs by member name, in the order given. Skips empty elements.
+     *
+     * @throws BadValueException if a name has no URL, or an invalid one
+     */
     public static Map<String, List<Url>> parseMap(String given) throws BadValueException {
         var byName = new LinkedHashMap<String, List<Url>>();
         for (var part : given.split(",", -1)) {
@@ -87,7 +95,11 @@ public record Url(String scheme, String host, String port, String text) {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + otherPort;
     }
 
-    /** Returns the TCP port. Not defined for Unix URLs. */
+    /**
+     * Returns the TCP port.
+     *
+     * @throws NumberFormatException for a Unix URL
+     */
     public int portNumber() {
         return Integer.parseInt(port);
     }

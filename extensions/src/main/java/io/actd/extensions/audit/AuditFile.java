@@ -158,7 +158,7 @@ final class AuditFile implements AuditSink, AutoCloseable {
         if (capacity.isDone()) full.complete(null);
     }
 
-    /** The caller must hold the lock. */
+    /** Waits for this time or until it is notified; an interrupt closes the log. The caller must hold the lock. */
     @SuppressWarnings("WaitNotInLoop") // a spurious wake-up is harmless
     private void pause(long millis) {
         try {

@@ -36,7 +36,7 @@ record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
                 : begin(method, call.operation(), call);
     }
 
-    /** A stream waits later, with each of its requests. */
+    /** Makes a unary call wait until the audit log has room. A stream waits later, with each of its requests. */
     @Override
     public @Nullable CompletionStage<?> admit(RpcMethod<?> method, Call call) {
         return method.descriptor().isServerStreaming() ? null : awaitCapacity();

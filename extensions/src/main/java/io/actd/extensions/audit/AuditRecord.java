@@ -41,7 +41,7 @@ final class AuditRecord implements Closeable {
         json.writeStringField("ts", TIME.format(Instant.now()));
     }
 
-    /** True if no more details should be added. */
+    /** Returns whether no more details should be added. */
     boolean isOverLimit() {
         return bytes.size() + json.getOutputBuffered() > MAX_BYTES;
     }

@@ -114,7 +114,10 @@ public final class AuditedFields {
         return !message.getField(field).equals(field.getDefaultValue());
     }
 
-    /** Once the record is over its size limit, only mutations are written. The key filter still sees every element. */
+    /**
+     * Writes the elements of a repeated field as a JSON array. Once the record is over its size limit, only mutations
+     * are written. The key filter still sees every element.
+     */
     private static void writeList(List<?> elements, AuditRecord line, KeyFilter keys) throws IOException {
         line.json.writeStartArray();
         boolean complete = true;

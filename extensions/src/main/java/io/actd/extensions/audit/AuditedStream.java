@@ -73,7 +73,10 @@ final class AuditedStream implements CallListener.Observer {
         request.entry().complete(status, response);
     }
 
-    /** Small requests are not counted, so that a keep-alive never fails because of other calls. */
+    /**
+     * Changes the reserved memory by this many bytes, and returns false if there is not enough. Small requests are not
+     * counted, so that a keep-alive never fails because of other calls.
+     */
     private synchronized boolean resize(int bytes) {
         return Math.abs(bytes) < SMALL_BYTES || memory.tryResize(Math.max(0, memory.bytes() + bytes));
     }

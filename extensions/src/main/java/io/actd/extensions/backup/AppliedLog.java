@@ -52,7 +52,10 @@ public final class AppliedLog {
         }
     }
 
-    /** A login becomes a no-op, because it contains a valid token and changes nothing that is stored. */
+    /**
+     * Converts a log entry to its form in the response. A login becomes a no-op, because it contains a valid token and
+     * changes nothing that is stored.
+     */
     private static ReadLogResponse.Entry.Builder encode(Entry entry) {
         var encoded = ReadLogResponse.Entry.newBuilder()
                 .setTerm(entry.term())

@@ -107,7 +107,10 @@ record ConsoleEndpoint(ActorSystem<?> system) implements HttpHandler {
         return PATHS.matcher(target).matches();
     }
 
-    /** Only a browser gets a response for the root, because a load balancer would take any response there as a sign of health. */
+    /**
+     * Returns whether the path belongs to the console. Only a browser gets a response for the root, because a load
+     * balancer would take any response there as a sign of health.
+     */
     @Override
     public boolean servesWithoutQuorum(String path, String accept) {
         return path.equals("/")

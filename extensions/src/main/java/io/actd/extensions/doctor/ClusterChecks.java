@@ -78,7 +78,10 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
         }
     }
 
-    /** With manual membership, nothing says how many voters are wanted. */
+    /**
+     * Reports a managed cluster that has fewer voters than it wants. With manual membership, nothing says how many
+     * voters are wanted.
+     */
     private void voters() {
         var settings = cluster.status().getManaged().getSettings();
         long voters = cluster.voters().size();
@@ -183,8 +186,9 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
     }
 
     /**
-     * A leader that loses its quorum tells a follower to campaign, so that follower records no failure. Its election therefore also counts
-     * if a leader was lost in the term before. The ID of both kinds of event is the term.
+     * Reports frequent elections that have followed the failure of a leader. A leader that loses its quorum tells a
+     * follower to campaign, so that follower records no failure. Its election therefore also counts if a leader was
+     * lost in the term before. The ID of both kinds of event is the term.
      */
     private void elections() {
         var afterLoss = cluster.recent(ClusterEvent.Kind.LEADER_LOSS, ELECTION_PERIOD)
@@ -214,7 +218,7 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                         .setAdvice(slowLeaderAdvice(last).orElseThrow()));
     }
 
-    /** Returns nothing unless the election followed the handover of a slow leader. */
+    /** Returns the advice for an election that followed the handover of a slow leader; empty for any other. */
     private static Optional<String> slowLeaderAdvice(ClusterEvent election) {
         return SLOW_LEADER_ADVICE.entrySet().stream()
                 .filter(advice -> election.getCause().endsWith(advice.getKey().text()))
@@ -222,7 +226,10 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                 .findAny();
     }
 
-    /** Nothing is urgent here, so no compaction is advised that would end the chance to undo a recent mistake. */
+    /**
+     * Reports a large history that nothing compacts. Nothing is urgent here, so no compaction is advised that would end
+     * the chance to undo a recent mistake.
+     */
     private void compaction() {
         if (cluster.massDeletes().stream()
                 .anyMatch(delete -> cluster.unixMillis() - delete.unixMillis() < COMPACTION_PERIOD.toMillis())) return;
@@ -246,7 +253,10 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                 .addCommands("actd FLAGS --auto-compaction-retention=1h");
     }
 
-    /** A backup may call any member, so the most recent report of all members counts. */
+    /**
+     * Reports a continuous backup that is out of date. A backup may call any member, so the most recent report of all
+     * members counts.
+     */
     private void backup() {
         var saved = cluster.reports()
                 .filter(report -> report.getSamplesCount() > 0)

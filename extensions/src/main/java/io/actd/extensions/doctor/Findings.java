@@ -20,7 +20,10 @@ final class Findings {
         return finding;
     }
 
-    /** Without a leader, each advised command of actdctl would fail, or repeat what the findings say. */
+    /**
+     * Removes the commands of actdctl from all findings. Without a leader, each advised command of actdctl would fail,
+     * or repeat what the findings say.
+     */
     void removeCommandsThatNeedALeader() {
         for (var finding : all) {
             var others = finding.getCommandsList().stream()
@@ -30,7 +33,10 @@ final class Findings {
         }
     }
 
-    /** A mass delete is the first warning, because the advice of other findings may make it final. */
+    /**
+     * Returns the findings, the critical ones first. A mass delete is the first warning, because the advice of other
+     * findings may make it final.
+     */
     List<Finding> toList() {
         return all.stream()
                 .map(Finding.Builder::build)

@@ -96,7 +96,7 @@ record PeerChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                 .addCommands("actdctl endpoint status --cluster -w table");
     }
 
-    /** Compares with the median, because the observer's clock may be the wrong one. */
+    /** Reports a clock that differs from the median of all members. The observer's own clock may be the wrong one. */
     private void clock() {
         if (!cluster.of(member).hasResponded()) return;
         var offsets = cluster.observations().values().stream()

@@ -176,7 +176,10 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                 .setAdvice("Enlarge the volume or delete other files."));
     }
 
-    /** A short-lived certificate is usually renewed with a third of its lifetime left, which must not be reported. */
+    /**
+     * Reports a certificate that has expired, or soon will. A short-lived certificate is usually renewed with a third
+     * of its lifetime left, which must not be reported.
+     */
     private void certificate(CertificateValidity certificate) {
         long end = certificate.getNotAfterMillis();
         long left = end - cluster.unixMillis();
@@ -196,7 +199,10 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                     .addCommands("cp RENEWED_FILE " + file);
     }
 
-    /** A busy client is a problem only if the member cannot keep up with it. During an alarm or without a leader, any writer fails. */
+    /**
+     * Reports a client that floods the member. A busy client is a problem only if the member cannot keep up with it.
+     * During an alarm or without a leader, any writer fails.
+     */
     private void clients(ClientActivityResponse activity) {
         if (activity.getClientsCount() == 0 || cluster.status().getLeader() == 0) return;
         var busiest = activity.getClients(0);

@@ -27,7 +27,10 @@ public record Survivors(ClusterStatusResponse status) {
                 .toList();
     }
 
-    /** Skips corrupt members. Among equals, a voter comes first, and then the order of names, so that all members give the same answer. */
+    /**
+     * Returns the member that has applied the most entries, other than a corrupt one. Among equals, a voter comes
+     * first, and then the order of names, so that all members give the same answer.
+     */
     Optional<MemberStatus> mostApplied() {
         return status.getMembersList().stream()
                 .filter(each -> each.getAppliedIndex() > 0)

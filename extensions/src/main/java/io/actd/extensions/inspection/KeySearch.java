@@ -64,7 +64,10 @@ final class KeySearch {
         this.text = new TextMatcher(request.getText().toByteArray());
     }
 
-    /** The page token is the first key that the page has not dealt with. */
+    /**
+     * Searches until the page is full or its limit of work is reached. The page token is the first key that the page
+     * has not dealt with.
+     */
     SearchResponse.Builder run() {
         long work = 0;
         while (keys.next()) {
@@ -113,7 +116,10 @@ final class KeySearch {
         return true;
     }
 
-    /** The stored bytes of a Secret are never searched, even if they cannot be decoded. */
+    /**
+     * Returns the YAML of a value that can be decoded, and otherwise the value itself. The stored bytes of a Secret are
+     * never searched, even if they cannot be decoded.
+     */
     private ByteString searchedText(KeyValue kv) {
         return decoder.decode(kv.getValue(), kv.getModRevision())
                 .filter(decoded -> decoded.getProblem().isEmpty() || decoded.getSecret())

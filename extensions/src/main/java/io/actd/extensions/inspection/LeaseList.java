@@ -71,7 +71,7 @@ public record LeaseList(LeaseListRequest request, ByteString servicePrefix, Sema
         return answered.thenApplyAsync(all -> withTtls(page, ttls), call.executor(Work.CHUNK));
     }
 
-    /** Omits the leases that the leader no longer has (spec L-16). */
+    /** Returns the page with the remaining TTLs, and without the leases that the leader no longer has (spec L-16). */
     private static LeaseListResponse withTtls(LeaseListResponse page, Map<Long, Long> ttls) {
         var response = page.toBuilder().clearLeases();
         for (var lease : page.getLeasesList()) {

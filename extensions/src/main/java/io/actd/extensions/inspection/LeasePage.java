@@ -89,7 +89,11 @@ final class LeasePage {
                 .build();
     }
 
-    /** Throws {@link RequestException} if the caller's identity is not valid. */
+    /**
+     * Reads one page of the leases that the caller may see.
+     *
+     * @throws RequestException if the caller's identity is not valid
+     */
     private LeaseListResponse.Builder read(LeaseListRequest request) {
         int limit = request.getLimit() == 0 ? DEFAULT_LIMIT : (int) Math.min(request.getLimit(), MAX_LIMIT);
         var token = request.getPageToken();
@@ -125,7 +129,8 @@ final class LeasePage {
     }
 
     /**
-     * Returns null if the caller may not read all its keys, or if it does not match.
+     * Describes a lease with its keys and locks. Returns null if the caller may not read all its keys, or if it does
+     * not match.
      *
      * @param whole whether the lease itself matches; otherwise only the keys and locks that match are listed
      */

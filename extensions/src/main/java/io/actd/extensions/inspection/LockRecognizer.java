@@ -41,7 +41,7 @@ final class LockRecognizer {
         this.servicePrefix = servicePrefix;
     }
 
-    /** The size of the key-values that it has read so far. */
+    /** Returns the size of the key-values that it has read so far. */
     long readBytes() {
         return readBytes;
     }
@@ -71,7 +71,10 @@ final class LockRecognizer {
                 .build();
     }
 
-    /** Returns null unless the key is the oldest of a queue that the caller may read (spec LK-1). */
+    /**
+     * Returns the lock or election that a key holds; null unless it is the oldest of a queue that the caller may read
+     * (spec LK-1).
+     */
     private @Nullable HeldLock headOfQueue(ByteString prefix, ByteString key) {
         var queue = KeyRange.ofPrefix(prefix);
         if (!mayRead(queue) || !key.equals(store.index().firstCreatedKey(queue))) return null;
@@ -96,8 +99,9 @@ final class LockRecognizer {
     }
 
     /**
-     * Returns null if the key is known to be something else. Only the recipes of actd-client append a counter to the lease ID. The
-     * locks and elections of etcd's clients have exactly the keys of a registry whose entries are named after their leases.
+     * Returns whether a queue is a lock or an election, or null if its key is known to be something else. Only the
+     * recipes of actd-client append a counter to the lease ID. The locks and elections of etcd's clients have exactly
+     * the keys of a registry whose entries are named after their leases.
      */
     private HeldLock.@Nullable Kind kindOf(ByteString prefix, KeyValue oldest) {
         var value = oldest.getValue();

@@ -61,7 +61,11 @@ final class PekkoDecoder {
     private final MemoryBudgets.Reservation memory;
     private long workBytes;
 
-    /** @param fromSequenceNr events with a lower sequence number are left out */
+    /**
+     * Creates a decoder that charges its work to {@code memory}.
+     *
+     * @param fromSequenceNr events with a lower sequence number are left out
+     */
     PekkoDecoder(long fromSequenceNr, MemoryBudgets.Reservation memory) {
         this.fromSequenceNr = fromSequenceNr;
         this.memory = memory;
@@ -204,7 +208,10 @@ final class PekkoDecoder {
         setData(object.setGzip(true), data.toByteString());
     }
 
-    /** An application can give Jackson another serializer ID, so anything that begins with a map or an array is tried too. */
+    /**
+     * Returns whether to try to read the data as CBOR. An application can give Jackson another serializer ID, so
+     * anything that begins with a map or an array is tried too.
+     */
     private static boolean mayBeCbor(PekkoObject.Builder object) {
         var data = object.getData();
         return !data.isEmpty() && (object.getSerializerId() == JACKSON_CBOR || (data.byteAt(0) & 0xc0) == 0x80);

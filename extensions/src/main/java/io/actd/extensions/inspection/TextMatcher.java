@@ -10,7 +10,7 @@ final class TextMatcher {
     /** For each length of a partial match, the length of its longest proper suffix that also starts the text. */
     private final int[] fallback;
 
-    /** The empty text occurs everywhere. */
+    /** Creates a matcher that ignores the case of ASCII letters. The empty text occurs everywhere. */
     TextMatcher(byte[] wanted) {
         text = new byte[wanted.length];
         fallback = new int[wanted.length + 1];

@@ -137,7 +137,11 @@ final class JoinAcceptor implements MembershipMode.JoinHandler {
         return "--voters=" + voters + (leaderZone.isEmpty() ? "" : " --leader-zone=" + leaderZone);
     }
 
-    /** @param sender its flags, with only the peer URLs at which it was reached */
+    /**
+     * Proposes the next change that lets the sender join, or returns why it cannot.
+     *
+     * @param sender its flags, with only the peer URLs at which it was reached
+     */
     private @Nullable JoinRejection join(ProcessFlags sender, long disk, MemberApi leader) {
         var table = leader.state().members();
         var predecessors = table.all().stream()
@@ -213,7 +217,7 @@ final class JoinAcceptor implements MembershipMode.JoinHandler {
         return propose(leader, new MemberChange.Update(other.getID(), remaining));
     }
 
-    /** Returns null, for no rejection. */
+    /** Proposes a change, and returns null, for no rejection. */
     private @Nullable JoinRejection propose(MemberApi leader, MemberChange change) {
         proposing = true;
         changedNanos.put(change.memberId(), clock.nanoTime());

@@ -44,7 +44,11 @@ final class ManagedChanges {
         return new AutomaticChange(typeOf(change.getEvent().getAction()), member, lostId, change.toByteString());
     }
 
-    /** @throws RequestException if the action does not change the members */
+    /**
+     * Returns the type of the conf change that carries out an action.
+     *
+     * @throws RequestException if the action does not change the members
+     */
     static ConfChange.Type typeOf(MembershipEvent.Action action) {
         return switch (action) {
             case PROMOTE -> ConfChange.Type.AddNode;

@@ -162,7 +162,10 @@ final class ManagedCommands {
             };
         }
 
-        /** A drain never lowers the number of voters, so it could not complete without a replica for each vote. */
+        /**
+         * Throws {@code NO_STANDBY} if too few members would remain after the drain. A drain never lowers the number of
+         * voters, so it could not complete without a replica for each vote.
+         */
         private static void requireSuccessors(List<Member> members, List<String> drained, int wanted) {
             long voters =
                     members.stream().filter(member -> !member.getIsLearner()).count();

@@ -89,7 +89,10 @@ final class ManagedJoinRules implements JoinRules {
                 .addAllUnreachedUrls(Iterables.filter(flags.getPeerUrlsList(), url -> !context.wasReachedAt(url))));
     }
 
-    /** The sender may be a member that discovery does not find, and that this process cannot dial. */
+    /**
+     * Learns the cluster's incarnation from a request that has the same token. The sender may be a member that
+     * discovery does not find, and that this process cannot dial.
+     */
     @Override
     public void onRequest(ClusterInfoRequest request) {
         if (request.hasIncarnation() && request.getToken().equals(flags.getToken())) onFound(request.getIncarnation());
@@ -123,7 +126,10 @@ final class ManagedJoinRules implements JoinRules {
         }
     }
 
-    /** An address may have passed to another cluster, so that is an error only if no address leads to this one. */
+    /**
+     * Stops the start if only foreign clusters respond, and one at a configured address has a leader. An address may
+     * have passed to another cluster, so that is an error only if no address leads to this one.
+     */
     @Override
     public void checkRejected() {
         if (!peers.mayJoin(0, false)) return;
@@ -136,7 +142,10 @@ final class ManagedJoinRules implements JoinRules {
         if (reason != null) context.emit(new Stop(Stop.Cause.REJECTED, "cannot join the cluster: " + reason));
     }
 
-    /** A bootstrap that was interrupted before any WAL was created may be completed, but only by the same disks. */
+    /**
+     * Returns whether this process was a member before, or has found an incarnation of its cluster. A bootstrap that
+     * was interrupted before any WAL was created may be completed, but only by the same disks.
+     */
     @Override
     public boolean knowsCluster() {
         return formerIncarnationId != null || (found.id() != 0 && !joining.resumesBootstrapOf(found));

@@ -48,8 +48,9 @@ final class ManagedRunningRules implements RunningRules {
     }
 
     /**
-     * Both clusters may have replaced all their members by themselves, so voters and URLs prove nothing. Of two clusters with the
-     * same token and initial members, the one that was bootstrapped later stops.
+     * Returns what a response proves about a duplicate bootstrap under managed membership. Both clusters may have
+     * replaced all their members by themselves, so voters and URLs prove nothing. Of two clusters with the same token
+     * and initial members, the one that was bootstrapped later stops.
      */
     static Evidence evidence(DuplicateBootstrapDetector own, ClusterInfoResponse response) {
         if (own.incarnation().initialDisks().isEmpty() || !response.getReady()) return Evidence.NONE;
@@ -115,7 +116,10 @@ final class ManagedRunningRules implements RunningRules {
                                 Collections.disjoint(response.getFlags().getPeerUrlsList(), wanted(member)));
     }
 
-    /** A URL is first taken from its former holder, as when two members swap addresses. */
+    /**
+     * Returns the next change toward recording the advertised peer URLs, or null if none is due. A URL is first taken
+     * from its former holder, as when two members swap addresses.
+     */
     @Override
     public @Nullable MemberChange urlChange(LocalMember member) {
         if (!isActive(member) || member.leader() == 0 || awaitsUrlOfPeer(member)) return null;

@@ -69,7 +69,8 @@ public final class ManagedTable implements Table, ConfChangeRules {
     }
 
     /**
-     * While managed membership is paused, only a replica that has replaced a lost disk and has not had a vote since is promoted.
+     * Returns whether the replica can expect a vote, because the cluster has too few voters. While managed membership
+     * is paused, only a replica that has replaced a lost disk and has not had a vote since is promoted.
      */
     @Override
     public boolean promotes(long replicaId) {
@@ -142,7 +143,10 @@ public final class ManagedTable implements Table, ConfChangeRules {
         });
     }
 
-    /** A member that does not respond is listed with the zone that it has last reported. */
+    /**
+     * Adds the state of managed membership to the status of the cluster. A member that does not respond is listed with
+     * the zone that it has last reported.
+     */
     @Override
     public void describe(ClusterStatusResponse.Builder status) {
         var state = current;

@@ -42,7 +42,7 @@ record MemberView(long id, String name, String zone, Set<Flag> flags, Duration s
         return flags.contains(flag);
     }
 
-    /** Whether the cluster can count on it for a quorum. */
+    /** Returns whether the cluster can count on it for a quorum. */
     boolean isAvailable() {
         return is(Flag.RESPONDING) && !is(Flag.STOPPING);
     }

@@ -116,7 +116,7 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
         return this;
     }
 
-    /** With manual membership, a tick only checks whether the cluster has become managed. */
+    /** Schedules the next tick. With manual membership, a tick only checks whether the cluster has become managed. */
     private void scheduleTick() {
         boolean manual = flags == null && !ManagedTable.of(member).get().hasSettings();
         timers.startSingleTimer(Tick.INSTANCE, electionTimeout.dividedBy(manual ? 1 : ROUNDS_PER_ELECTION_TIMEOUT));
@@ -164,7 +164,10 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
             MembershipPolicy.decide(view).ifPresent(decision -> execute(decision, polled));
     }
 
-    /** The membership becomes managed once the flags of all live members say so, and manual again once those of all members do. */
+    /**
+     * Returns the update that turns managed membership on or off, if one is due. The membership becomes managed once
+     * the flags of all live members say so, and manual again once those of all members do.
+     */
     private Optional<ManagedUpdate.Builder> modeUpdate(Polled polled) {
         boolean enabled = polled.managed().hasSettings();
         boolean skipsAbsent =
@@ -179,7 +182,10 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
                         : ManagedUpdate.newBuilder().setEnable(flags));
     }
 
-    /** A member's own report takes precedence. Pekko Cluster supplies the zone of one that has never reported to a leader. */
+    /**
+     * Returns an update for the first member whose recorded zone is out of date, if there is one. A member's own report
+     * takes precedence. Pekko Cluster supplies the zone of one that has never reported to a leader.
+     */
     private Optional<ManagedUpdate.Builder> zoneUpdate(Polled polled) {
         if (!polled.managed().hasSettings()) return Optional.empty();
         for (var status : polled.statuses()) {

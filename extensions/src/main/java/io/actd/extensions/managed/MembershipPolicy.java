@@ -110,7 +110,10 @@ final class MembershipPolicy {
         return Optional.of(new Decision(Action.DEMOTE, surplus, Cause.VOTER_COUNT, reason, 0));
     }
 
-    /** A wiped voter joins as a replica. Without its vote, the next step of a rollout would cost the quorum, so this is done even while paused. */
+    /**
+     * Promotes a replica that has replaced a lost disk, if voters are missing. A wiped voter joins as a replica.
+     * Without its vote, the next step of a rollout would cost the quorum, so this is done even while paused.
+     */
     private Optional<Decision> restoreLostVote() {
         return standbys.stream()
                 .filter(standby -> standby.is(REPLACES_LOST_DISK) && voters.size() < settings.getVoters())
@@ -153,7 +156,10 @@ final class MembershipPolicy {
                                 : move(voter, standby, Cause.DRAINED, ", which is being drained")));
     }
 
-    /** Waits until the live voters know that the member is a replica, so that none of them asks a removed member for its vote. */
+    /**
+     * Chooses a drained or long silent replica to remove. Waits until the live voters know that the member is a
+     * replica, so that none of them asks a removed member for its vote.
+     */
     private Optional<Decision> removeReplica() {
         if (!voters.stream()
                 .allMatch(voter -> voter.is(KNOWS_MEMBERSHIP) || voter.silent().isPositive())) return Optional.empty();
@@ -168,7 +174,10 @@ final class MembershipPolicy {
         return Optional.empty();
     }
 
-    /** During the move, one zone may have half of the votes. So it starts only while all voters are healthy. */
+    /**
+     * Chooses the move of a vote that best spreads the voters over the zones, if any improves on the present. During
+     * the move, one zone may have half of the votes. So it starts only while all voters are healthy.
+     */
     private Optional<Decision> balanceZones() {
         if (voters.size() != settings.getVoters()
                 || !voters.stream()
@@ -193,7 +202,10 @@ final class MembershipPolicy {
         return Optional.ofNullable(best);
     }
 
-    /** Writes wait during a transfer, so one that has failed is not repeated soon. */
+    /**
+     * Chooses a transfer of the leadership to the preferred zone, if one is due. Writes wait during a transfer, so one
+     * that has failed is not repeated soon.
+     */
     private Optional<Decision> moveLeader() {
         if (view.transferFailed()
                 || voters.stream().anyMatch(voter -> voter.id() == view.leader() && isInLeaderZone(voter)))
@@ -223,7 +235,10 @@ final class MembershipPolicy {
                 .thenComparing(BY_NAME);
     }
 
-    /** The leader's own policy ranks the successors. This one only prefers those that will keep their vote and the leadership. */
+    /**
+     * Chooses a suitable voter to take over the leadership, if there is one. The leader's own policy ranks the
+     * successors. This one only prefers those that will keep their vote and the leadership.
+     */
     private Optional<Decision> transfer(Predicate<MemberView> suitable, Cause cause, String reason) {
         return voters.stream()
                 .filter(voter -> view.successors().contains(voter.id()) && voter.isAvailable() && voter.is(CAUGHT_UP))
@@ -242,7 +257,10 @@ final class MembershipPolicy {
         return new Decision(Action.PROMOTE, standby, cause, "takes the vote of " + voter.name() + why, voter.id());
     }
 
-    /** Lowest if the voters are spread evenly, and among such sets, if one of them can lead from the preferred zone. */
+    /**
+     * Returns a score that is lowest if the voters are spread evenly, and among such sets, if one of them can lead from
+     * the preferred zone.
+     */
     private int imbalance(List<MemberView> members) {
         var zones = HashMultiset.create(Lists.transform(members, MemberView::zone));
         int squares = zones.stream().mapToInt(zones::count).sum();
@@ -262,13 +280,19 @@ final class MembershipPolicy {
         return member.stable().compareTo(view.electionTimeout().multipliedBy(electionTimeouts)) >= 0;
     }
 
-    /** A member that has failed as a voter is avoided until it has been stable for 2, 8, 32, … grace periods. */
+    /**
+     * Returns whether to avoid giving this member a vote for now. A member that has failed as a voter is avoided until
+     * it has been stable for 2, 8, 32, … grace periods.
+     */
     private boolean isBackingOff(MemberView member) {
         int doublings = Math.min(2 * member.failures() - 1, MAX_BACKOFF_DOUBLINGS);
         return member.failures() > 0 && member.stable().toMillis() < settings.getVoterGraceMillis() << doublings;
     }
 
-    /** If Pekko Cluster still reaches the member, its process is alive and gets one more grace period of a voter. */
+    /**
+     * Returns whether a member has been silent for its whole grace period. If Pekko Cluster still reaches the member,
+     * its process is alive and gets one more grace period of a voter.
+     */
     private boolean isOverdue(MemberView member, long graceMillis) {
         return member.silent().toMillis() >= graceMillis + (member.is(REACHABLE) ? settings.getVoterGraceMillis() : 0);
     }

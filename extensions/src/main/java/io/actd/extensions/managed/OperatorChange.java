@@ -68,7 +68,10 @@ record OperatorChange(ClusterChange manual) implements ClusterChange {
         });
     }
 
-    /** Drains the name first, because the process would otherwise join again at once. */
+    /**
+     * Removes a member so that it does not return. Drains the name first, because the process would otherwise join
+     * again at once.
+     */
     private CompletionStage<Message> removeForGood(Call call, String name) {
         if (ManagedTable.of(call.member()).isDrained(name)) return propose(call);
         return setDrained(call, name, true)

@@ -53,7 +53,7 @@ record Calls(RequestProcessor processor) {
                 });
     }
 
-    /** RFC 7617. */
+    /** Decodes Basic credentials (RFC 7617) into a request to authenticate. */
     private static AuthenticateRequest login(String credentials) {
         String text;
         try {

@@ -16,9 +16,10 @@ final class PercentEncoding {
     private PercentEncoding() {}
 
     /**
-     * Throws {@link RpcException} for a malformed escape.
+     * Decodes percent escapes, and leaves a plus sign as it is.
      *
      * @param text one char for each byte
+     * @throws RpcException if an escape is malformed
      */
     static ByteString decode(String text) {
         if (MALFORMED.matcher(text).find()) throw PlainRequest.invalid("malformed percent-encoding; write % as %25");

@@ -96,7 +96,11 @@ public final class PlainApi implements HttpHandler {
                         body -> Exchanges.owning(body, value((RangeResponse) body.message(), range.getRevision()))));
     }
 
-    /** @param revision the revision that the client has asked for, or 0 */
+    /**
+     * Returns the response with the key's value and its ETag, or 404 if the key does not exist.
+     *
+     * @param revision the revision that the client has asked for, or 0
+     */
     private static HttpResponse value(RangeResponse found, long revision) {
         long at = revision > 0 ? revision : found.getHeader().getRevision();
         if (found.getKvsCount() == 0) return PlainResponses.text(404, at, EtcdError.KEY_NOT_FOUND.text());

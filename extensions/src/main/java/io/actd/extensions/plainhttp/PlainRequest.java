@@ -43,7 +43,7 @@ final class PlainRequest {
         return http;
     }
 
-    /** The key, or the prefix of a recursive DELETE. May be empty. */
+    /** Returns the key, or the prefix of a recursive DELETE. May be empty. */
     ByteString key() {
         return key;
     }
@@ -61,7 +61,7 @@ final class PlainRequest {
         return parameters.containsKey(name);
     }
 
-    /** Empty if the parameter is absent. */
+    /** Returns the value of a parameter; empty if it is absent. */
     ByteString bytes(String name) {
         return parameters.getOrDefault(name, ByteString.EMPTY);
     }
@@ -75,7 +75,7 @@ final class PlainRequest {
                 };
     }
 
-    /** 0 if the parameter is absent. */
+    /** Parses a parameter as a number; 0 if it is absent. */
     long number(String name) {
         return has(name) ? number(name, bytes(name).toStringUtf8()) : 0;
     }
@@ -89,14 +89,14 @@ final class PlainRequest {
         return http.getHeader(name).map(HttpHeader::value);
     }
 
-    /** The credentials in the Authorization header, if it has this scheme. */
+    /** Returns the credentials in the Authorization header, if it has this scheme. */
     Optional<String> credentials(String scheme) {
         return header("authorization")
                 .filter(value -> value.regionMatches(true, 0, scheme + " ", 0, scheme.length() + 1))
                 .map(value -> value.substring(scheme.length()).strip());
     }
 
-    /** The metadata for a call on behalf of this request, without credentials. */
+    /** Returns the metadata for a call on behalf of this request, without credentials. */
     Metadata metadata() {
         var metadata = new Metadata();
         // As on the JSON gateway, a certificate names no user. It may be a proxy's, or a browser may send it unasked.

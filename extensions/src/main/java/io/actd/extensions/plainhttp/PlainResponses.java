@@ -41,12 +41,12 @@ final class PlainResponses {
         return Map.entry(GrpcStatus.of(error), status);
     }
 
-    /** A response without a body. */
+    /** Returns a response without a body. */
     static HttpResponse of(int status, long revision) {
         return BASE.withStatus(status).addHeader(RawHeader.create(REVISION, Long.toString(revision)));
     }
 
-    /** A response with one line of text. */
+    /** Returns a response with one line of text. */
     static HttpResponse text(int status, long revision, String line) {
         return of(status, revision).withEntity(ContentTypes.TEXT_PLAIN_UTF8, line + "\n");
     }

@@ -97,7 +97,9 @@ record Writes(Calls calls, BodyReader bodies) {
         return PlainResponses.text(200, header.getRevision(), Long.toString(response.getDeleted()));
     }
 
-    /** The metadata in the parameters and in the {@code actd-} headers of a write. Parameters take precedence. */
+    /**
+     * Returns the metadata in the parameters and in the {@code actd-} headers of a write. Parameters take precedence.
+     */
     private static Map<String, String> options(PlainRequest request) {
         var options = new HashMap<String, String>();
         if (request.has("ttl")) options.put(PutMetadata.TTL, ttlSeconds(request));
@@ -108,7 +110,10 @@ record Writes(Calls calls, BodyReader bodies) {
         return options;
     }
 
-    /** A bare number means seconds, as in the header. A duration is rounded up. */
+    /**
+     * Converts the parameter {@code ttl} to seconds. A bare number means seconds, as in the header. A duration is
+     * rounded up.
+     */
     private static String ttlSeconds(PlainRequest request) {
         var text = request.bytes("ttl").toStringUtf8();
         if (CharMatcher.inRange('0', '9').matchesAllOf(text)) return text;
@@ -143,7 +148,7 @@ record Writes(Calls calls, BodyReader bodies) {
                                 "actd: the key does not meet the condition; nothing was changed"));
     }
 
-    /** The preconditions of RFC 9110 §13.1, and {@code cas}. A missing key has the mod revision 0. */
+    /** Returns the preconditions of RFC 9110 §13.1, and {@code cas}. A missing key has the mod revision 0. */
     private static List<Compare> conditions(PlainRequest request) {
         var conditions = new ArrayList<Compare>();
         var key = request.key();

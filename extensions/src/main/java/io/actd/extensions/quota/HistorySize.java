@@ -29,7 +29,7 @@ record HistorySize(long bytes, long heapBytes) {
         return new HistorySize(RECORD_OVERHEAD_BYTES + recordBytes, REVISION_HEAP_BYTES);
     }
 
-    /** A deleted key stays in the index. */
+    /** Returns what a deletion adds to the history. A deleted key stays in the index. */
     static HistorySize ofTombstone(int keyBytes) {
         return new HistorySize(RECORD_OVERHEAD_BYTES + keyBytes, 2 * REVISION_HEAP_BYTES + keyBytes);
     }

@@ -85,7 +85,10 @@ final class QuotaCheck {
         return limit > 0 && change > 0 && used + change > limit;
     }
 
-    /** The error does not tell the usage, because the caller may lack the permission to read it. */
+    /**
+     * Returns the error for a write that exceeds a limit of this prefix. The error does not tell the usage, because the
+     * caller may lack the permission to read it.
+     */
     private static RequestException exceeded(ByteString prefix, String limit) {
         return new RequestException(
                 EtcdError.QUOTA_EXCEEDED, "prefix \"" + TextFormat.escapeBytes(prefix) + "\" is limited to " + limit);

@@ -32,7 +32,10 @@ record QuotaSet(QuotaSetRequest request) implements Command, RootOperation {
         EtcdError.INVALID_QUOTA.throwIf(!request.hasQuota() && !request.hasRoleQuota(), "quota is not provided");
     }
 
-    /** A new quota of a prefix counts all keys under it. The two limits above bound the table. */
+    /**
+     * Returns the cost of a page for setting the quota of a prefix, and otherwise that of a lookup. A new quota of a
+     * prefix counts all keys under it. The two limits above bound the table.
+     */
     @Override
     public Cost cost(State state) {
         return request.hasRoleQuota() || removes(request.getQuota()) ? Cost.LOOKUP : Cost.PAGE;

@@ -23,20 +23,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Enforces the replicated quotas on every command, by judging the writes that its effect declares. */
 final class QuotaStep implements ApplyStep {
-    /** Members differ in their space and heap, so the default limits of the proposing member travel in the entry. */
+    /** Adds this member's default limits to the entry, because members differ in their space and heap. */
     @Override
     public void prepare(State state, InternalRaftRequest.Builder entry, Command command, @Nullable RequestId id) {
         var defaults = QuotaTable.of(state).defaults();
         if (defaults != null) entry.setQuotaDefaults(defaults);
     }
 
-    /** A tenant may run out of space while there is still enough for the others. */
+    /**
+     * Returns whether the command's user is not a tenant. A tenant may run out of space while there is still enough for
+     * the others.
+     */
     @Override
     public boolean mayRaiseAlarm(State state, InternalRaftRequest entry) {
         return tenant(state, entry) == null;
     }
 
-    /** A later step limits the results that it keeps for retries to the size in the entry. That limit is only meant for tenants. */
+    /**
+     * Applies the entry, without its limit on kept results unless its user is a tenant. A later step limits the results
+     * that it keeps for retries to the size in the entry. That limit is only meant for tenants.
+     */
     @Override
     public Result apply(State state, InternalRaftRequest entry, Function<InternalRaftRequest, Result> next) {
         if (!entry.hasQuotaDefaults() || entry.getClientRequestId().isEmpty() || tenant(state, entry) != null)
@@ -76,7 +82,10 @@ final class QuotaStep implements ApplyStep {
         }
     }
 
-    /** A tenant at its limit may still put a key with a TTL again, because the lease of the earlier put then ends. */
+    /**
+     * Throws {@code QUOTA_EXCEEDED} if a new lease would exceed the tenant's limit. A tenant at its limit may still put
+     * a key with a TTL again, because the lease of the earlier put then ends.
+     */
     private static void checkLeases(LeaseTable leases, Tenant tenant, long limit, Writes.Operations writes) {
         if (leases.countOwnedBy(tenant.id()) < limit) return;
         Set<ByteString> movedKeys = writes.ops().stream()

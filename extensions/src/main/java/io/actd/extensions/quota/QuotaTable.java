@@ -129,7 +129,7 @@ public final class QuotaTable implements Table, WriteListener {
         return quotas > 0 && cluster.allows(Feature.EXTENSIONS) ? capacity.defaults(store, quotas) : null;
     }
 
-    /** Returns null if the user is no tenant, or authentication is disabled. */
+    /** Returns the user as a tenant, or null if the user is none or authentication is disabled. */
     @Nullable
     Tenant tenant(String user, AuthState auth) {
         if (!auth.enabled()) return null;
@@ -160,7 +160,7 @@ public final class QuotaTable implements Table, WriteListener {
         return roles.get(name);
     }
 
-    /** The number of quotas once this prefix has one. */
+    /** Returns the number of quotas once this prefix has one. */
     int sizeWith(ByteString prefix) {
         return size + (counters.containsKey(prefix) ? 0 : 1);
     }
@@ -279,7 +279,10 @@ public final class QuotaTable implements Table, WriteListener {
         onChange(key, LiveSize.ZERO, HistorySize.ofTombstone(key.size()));
     }
 
-    /** The current key-value, if there is one, moves from the live size to the history. */
+    /**
+     * Updates the usage of the quotas that contain a changed key. The current key-value, if there is one, moves from
+     * the live size to the history.
+     */
     private void onChange(ByteString key, LiveSize after, HistorySize tombstone) {
         var counter = innermost(key);
         if (counter == null) return;

@@ -24,7 +24,7 @@ record Tenant(String user, long id, RoleQuota limits, long maxKeys) {
     /** By default, a tenant may have a lease for each key, and this many more. */
     private static final long SPARE_LEASES = 1000;
 
-    /** Returns null if the user is no tenant. */
+    /** Derives a tenant from the roles of a user. Returns null if the user is no tenant. */
     static @Nullable Tenant of(String name, AuthState auth, QuotaTable quotas) {
         var user = auth.user(name);
         if (user == null || user.getRolesList().contains(AuthState.ROOT)) return null;

@@ -27,7 +27,7 @@ final class DnsFlags {
 
     private DnsFlags() {}
 
-    /** Returns empty unless {@code --listen-dns-urls} is set. */
+    /** Reads the DNS flags. Returns empty unless {@code --listen-dns-urls} is set. */
     static Optional<DnsSettings> of(Flags flags) {
         var urls = flags.list("listen-dns-urls");
         if (urls.isEmpty()) return Optional.empty();

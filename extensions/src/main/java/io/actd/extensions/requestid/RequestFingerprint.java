@@ -34,7 +34,7 @@ record RequestFingerprint(long unixMillis, long id, long request) {
                 hash(request.build().toByteArray()));
     }
 
-    /** Returns null if the bytes are not the result of {@link #toBytes}. */
+    /** Decodes the result of {@link #toBytes}, and returns null for bytes of another length. */
     static @Nullable RequestFingerprint parse(ByteString bytes) {
         if (bytes.size() != BYTES) return null;
         var in = bytes.asReadOnlyByteBuffer();
@@ -50,7 +50,7 @@ record RequestFingerprint(long unixMillis, long id, long request) {
                 .array());
     }
 
-    /** The first eight bytes of the SHA-256. */
+    /** Returns the first eight bytes of the SHA-256. */
     static long hash(byte[] bytes) {
         return Longs.fromByteArray(Hashing.sha256().hashBytes(bytes).asBytes());
     }

@@ -74,7 +74,12 @@ public final class ResultCodec {
         return encode(FAILURE, failure.error().number(), out -> out.writeStringNoTag(detail));
     }
 
-    /** @param revision the store's revision after the command */
+    /**
+     * Encodes a result to keep. Only the revision is kept if the result exceeds {@code maxBytes} or has an unknown
+     * type.
+     *
+     * @param revision the store's revision after the command
+     */
     static byte[] encode(Result result, long revision, int maxBytes) {
         var response = result.response();
         var deferred = result.deferred();

@@ -67,7 +67,10 @@ final class CallMeter implements CallListener.Observer {
         if (!waitsByDesign) activity.addDuration(call.client(), call.startNanos(), now, () -> details(status));
     }
 
-    /** A bulk command occupies the applier, while other commands mostly wait for disks and peers. */
+    /**
+     * Counts a response, with the time that the call has waited and worked since the previous one. A bulk command
+     * occupies the applier, while other commands mostly wait for disks and peers.
+     */
     private void addResponse(ClientCounters counters, long bytes) {
         var times = call.times();
         long queueNanos = times.nanos(Phase.QUEUE);

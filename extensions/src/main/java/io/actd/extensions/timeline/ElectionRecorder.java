@@ -92,7 +92,7 @@ final class ElectionRecorder {
         history.addEvent(event);
     }
 
-    /** The election of the current leader, if this member has handed over to it. */
+    /** Returns the election of the current leader, if this member has handed over to it. */
     synchronized Optional<ClusterEvent> handover() {
         return Optional.ofNullable(handover).filter(event -> event.getId().equals(Long.toString(led.term())));
     }

@@ -90,7 +90,10 @@ final class EventRecorder {
                 event(Kind.PROCESS, shortened(name) + " started", "actd " + ServerVersion.ACTD + " opened " + store));
     }
 
-    /** This member's history ends with its process, so the peers must keep what only this member knows. */
+    /**
+     * Records the graceful stop, and adds it and any handover to the last message to the peers. This member's history
+     * ends with its process, so the peers must keep what only this member knows.
+     */
     private void recordStop(PeerProto.Leaving.Builder lastMessage) {
         elections.handover().ifPresent(lastMessage::addEvents);
         lastMessage.addEvents(history.addEvent(
@@ -145,7 +148,10 @@ final class EventRecorder {
                 : "its disk was nearly full, or a large write did not fit";
     }
 
-    /** Managed membership has its own events, so its conf changes are left out. */
+    /**
+     * Records an event for each member that a conf change has added, changed or removed. Managed membership has its own
+     * events, so its conf changes are left out.
+     */
     private void recordConfChange(Entry entry, List<Member> before) {
         var table = state.members();
         if (before.equals(table.all())
@@ -169,7 +175,10 @@ final class EventRecorder {
         add(entry, changed.getID(), event(Kind.MEMBERSHIP, name(changed) + " " + change, cause));
     }
 
-    /** An entry from before the start is left out, because this member does not know when it was first applied. */
+    /**
+     * Adds an event whose ID derives from its entry, and so is the same on all members. An entry from before the start
+     * is left out, because this member does not know when it was first applied.
+     */
     private void add(Entry entry, long subject, ClusterEvent.Builder event) {
         if (caughtUp || elections.hasWon(entry.term()))
             history.addEvent(event.setId(entry.index() + "-" + Long.toHexString(subject)));

@@ -28,7 +28,11 @@ final class RecentActivity implements CallListener {
     private final TumblingWindows<BusiestClients> clients;
     private final TumblingWindows<SlowestRequests> slowest;
 
-    /** @param clock monotonic, in nanoseconds */
+    /**
+     * Creates empty windows that begin now.
+     *
+     * @param clock monotonic, in nanoseconds
+     */
     RecentActivity(LongSupplier clock) {
         this.clock = clock;
         clients = new TumblingWindows<>(Duration.ofSeconds(10), nanoTime(), BusiestClients::new);

@@ -196,7 +196,7 @@ public final class RecentHistory {
                 .reversed();
     }
 
-    /** By how much the wall clock was set since the start. */
+    /** Returns by how much the wall clock was set since the start. */
     private long clockStepMillis() {
         long step = clock.epochMillis() - monotonicMillis();
         return Math.abs(step) < TOLERANCE_MILLIS ? 0 : step;

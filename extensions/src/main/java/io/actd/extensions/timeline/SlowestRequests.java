@@ -15,7 +15,7 @@ final class SlowestRequests {
     private final Queue<Entry> entries = new PriorityQueue<>(Comparator.comparingLong(Entry::nanos));
     private volatile long thresholdNanos;
 
-    /** Takes no lock. */
+    /** Returns whether a request of this duration is slow enough to be kept. Takes no lock. */
     boolean accepts(long nanos) {
         return nanos > thresholdNanos;
     }

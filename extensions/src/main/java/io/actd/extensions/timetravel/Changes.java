@@ -31,7 +31,7 @@ public record Changes(ChangesRequest request) implements Query {
         return policy(request.getSerializable());
     }
 
-    /** The policy of all reads of history. */
+    /** Returns the policy of all reads of history. */
     static Policy policy(boolean serializable) {
         return Policy.read(
                 Priority.BULK, AuditKind.READ, Feature.EXTENSIONS, Consistency.of(serializable), ServedBy.VOTERS);

@@ -10,7 +10,11 @@ public final class FirstEvents {
     private final int limit;
     private long bytes;
 
-    /** @param limit as in {@code UndoRequest} */
+    /**
+     * Creates an empty list of events.
+     *
+     * @param limit as in {@code UndoRequest}
+     */
     public FirstEvents(long limit) {
         this.limit = Changes.limit(limit);
     }

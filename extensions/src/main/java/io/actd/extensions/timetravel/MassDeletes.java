@@ -96,7 +96,10 @@ final class MassDeletes implements WriteListener {
         if (open != null && key.startsWith(openFolder)) open = null;
     }
 
-    /** No undo restores the keys of a lease that has ended, so they do not count. */
+    /**
+     * Counts a deleted key toward the run of the current write. No undo restores the keys of a lease that has ended, so
+     * they do not count.
+     */
     @Override
     public void onDelete(ByteString key, long revision, boolean leaseEnded) {
         if (leaseEnded || revision <= compactedRevision) return;
@@ -141,7 +144,10 @@ final class MassDeletes implements WriteListener {
         runs = List.copyOf(all);
     }
 
-    /** A run that is still growing is left out. After a restart, only its later deletes are known. */
+    /**
+     * Encodes the runs that have ended by this revision. A run that is still growing is left out. After a restart, only
+     * its later deletes are known.
+     */
     @Override
     public byte[] save(long revision) {
         var out = ByteStreams.newDataOutput();

@@ -102,7 +102,10 @@ public enum ProtectedKey {
         return null;
     }
 
-    /** Go prints a negative ID with a sign, and actd-client as unsigned (spec LK-1). */
+    /**
+     * Returns whether the last segment of a key names this lease, as that of a lock's waiter does. Go prints a negative
+     * ID with a sign, and actd-client as unsigned (spec LK-1).
+     */
     private static boolean isNamedAfter(long lease, String name) {
         var waiter = WAITER.matcher(lastSegment(name));
         return name.contains("/")

@@ -144,7 +144,10 @@ final class RangeHistory {
         return new Page(events, summaries, Position.endOf(newestFirst ? last - 1 : last));
     }
 
-    /** A revision that is dropped for a better one cannot return, so the counts of those that remain are complete. */
+    /**
+     * Counts the changes of the oldest or newest {@code limit} revisions in {@code (after, to]}. A revision that is
+     * dropped for a better one cannot return, so the counts of those that remain are complete.
+     */
     private List<RevisionCounter> firstRevisions(long after, long to, Filter filter, boolean newestFirst, int limit) {
         Comparator<Long> order = newestFirst ? Comparator.reverseOrder() : Comparator.naturalOrder();
         var best = new TreeMap<Long, RevisionCounter>(order);

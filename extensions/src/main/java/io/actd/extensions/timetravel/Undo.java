@@ -28,7 +28,10 @@ public record Undo(UndoRequest request) implements Command {
     /** A restored key is still in the index, which only adds a revision to it. It may also rejoin a lease. */
     private static final long RESTORED_KEY_HEAP_BYTES = 150;
 
-    /** Its cost is taken from a state that has all revisions which the client knows. NOSPACE blocks it only if it puts a key. */
+    /**
+     * Returns the policy of a bulk write that first waits for the read index. Its cost is taken from a state that has
+     * all revisions which the client knows. NOSPACE blocks it only if it puts a key.
+     */
     @Override
     public Policy policy() {
         return Policy.write(
@@ -41,7 +44,10 @@ public record Undo(UndoRequest request) implements Command {
         EtcdError.KEY_NOT_PROVIDED.throwIf(request.getKey().isEmpty());
     }
 
-    /** The leases of the restored keys are checked when it is evaluated. */
+    /**
+     * Requires the permissions to read and write the whole range. The leases of the restored keys are checked when it
+     * is evaluated.
+     */
     @Override
     public void authorize(Permissions caller, State state) {
         var range = KeyRange.of(request.getKey(), request.getRangeEnd());
@@ -70,7 +76,10 @@ public record Undo(UndoRequest request) implements Command {
         }
     }
 
-    /** Rejects an undo that cannot succeed, which keeps it out of the log unless it has a request ID. */
+    /**
+     * Estimates the space and the heap that the restored keys need. Rejects an undo that cannot succeed, which keeps it
+     * out of the log unless it has a request ID.
+     */
     @Override
     public Cost cost(State state) {
         var extent = new UndoPlan(request, state, state.store().revision()).check();

@@ -13,7 +13,11 @@ public final class UndoChanges {
     private final LongPredicate leaseExists;
     private final Consumer<Event> action;
 
-    /** @param action gets each change; {@code kv} is the old key-value and {@code prev_kv} the current one */
+    /**
+     * Creates a comparison that has seen no key yet.
+     *
+     * @param action gets each change; {@code kv} is the old key-value and {@code prev_kv} the current one
+     */
     public UndoChanges(LongPredicate leaseExists, Consumer<Event> action) {
         this.leaseExists = leaseExists;
         this.action = action;

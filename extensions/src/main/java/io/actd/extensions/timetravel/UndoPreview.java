@@ -37,7 +37,10 @@ record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, De
         return new Undo(request);
     }
 
-    /** The steps of a large range take longer to plan than other requests should wait. */
+    /**
+     * Returns the cost of a scan for a large range that may be undone in steps, and otherwise that of a page. The steps
+     * of a large range take longer to plan than other requests should wait.
+     */
     @Override
     public Cost cost(State state) {
         var range = KeyRange.of(request.getKey(), request.getRangeEnd());

@@ -40,7 +40,10 @@ public final class UndoableDeletes {
         return store.index().modRevisionAt(key, store.revision()) > 0;
     }
 
-    /** An operator recognizes {@code jobs/} sooner than {@code jobs/000}. But an undo of the folder must not reach other keys. */
+    /**
+     * Returns the prefix to show for a run: its folder, unless that has other keys. An operator recognizes
+     * {@code jobs/} sooner than {@code jobs/000}. But an undo of the folder must not reach other keys.
+     */
     private static ByteString prefix(MassDeletes.Run run, MvccStore store) {
         if (run.folder().isEmpty() || run.folder().equals(run.prefix())) return run.prefix();
         var folder = KeyRange.ofPrefix(run.folder());

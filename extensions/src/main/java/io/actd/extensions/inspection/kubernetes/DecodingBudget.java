@@ -32,12 +32,15 @@ final class DecodingBudget {
         charge(NODE_BYTES);
     }
 
-    /** A string may have two bytes for each character, and the output is copied once. */
+    /**
+     * Charges for a text of this many characters. A string may have two bytes for each character, and the output is
+     * copied once.
+     */
     void chargeText(int length) throws ExceededException {
         charge(2L * length);
     }
 
-    /** For a further parser, or an exception with its stack trace. */
+    /** Charges for a further parser, or for an exception with its stack trace. */
     void chargeAttempt() throws ExceededException {
         charge(16L * NODE_BYTES);
     }

@@ -85,7 +85,10 @@ final class Definitions {
         return Objects.requireNonNull(BY_NAME.get(fullName), fullName);
     }
 
-    /** For an unknown kind, returns a message with only the metadata, which is the first field of every stored object. */
+    /**
+     * Returns the protobuf definition of a kind. For an unknown kind, returns a message with only the metadata, which
+     * is the first field of every stored object.
+     */
     static MessageType ofKind(String apiVersion, String kind) {
         return BY_KIND.getOrDefault(
                 List.of(apiVersion, kind), named(".k8s.io.apimachinery.pkg.apis.meta.v1.PartialObjectMetadata"));

@@ -9,17 +9,17 @@ final class Fields extends TreeMap<String, @Nullable Object> {
         super(Fields::compare);
     }
 
-    /** Returns the empty string unless the field is a string. */
+    /** Returns the value of a field that is a string, and otherwise the empty string. */
     String text(String name) {
         return get(name) instanceof String text ? text : "";
     }
 
-    /** Returns 0 unless the field is an integer. */
+    /** Returns the value of a field that is an integer, and otherwise 0. */
     long integer(String name) {
         return get(name) instanceof Long number ? number : 0;
     }
 
-    /** Returns a detached empty object unless the field is an object. */
+    /** Returns the value of a field that is an object, and otherwise a detached empty object. */
     Fields object(String name) {
         return get(name) instanceof Fields object ? object : new Fields();
     }

@@ -64,7 +64,10 @@ record JsonReader(JsonParser parser, DecodingBudget budget) {
         };
     }
 
-    /** Kubernetes writes no CBOR bignums, and printing one can take seconds. Jackson limits the numbers of JSON. */
+    /**
+     * Reads the current number, and rejects a CBOR bignum. Kubernetes writes no CBOR bignums, and printing one can take
+     * seconds. Jackson limits the numbers of JSON.
+     */
     private Number number() throws IOException {
         var number = parser.getNumberValue();
         if (parser instanceof CBORParser && (number instanceof BigInteger || number instanceof BigDecimal))

@@ -31,15 +31,16 @@ public final class KubernetesDecoder {
     private final MemoryBudgets.Reservation memory;
     private long workBytes;
 
-    /** For a process without memory budgets. */
+    /** Creates a decoder for a process without memory budgets. */
     public KubernetesDecoder(DecodeOptions options) {
         this(options, MemoryBudgets.unlimited().reserve());
     }
 
     /**
-     * Loads no definitions yet.
+     * Creates a decoder, without loading any definitions yet.
      *
-     * @param memory grows to what the largest value takes. A value that needs more than half of its budget is too large.
+     * @param memory grows to what the largest value takes. A value that needs more than half of its budget is too
+     *     large.
      */
     public KubernetesDecoder(DecodeOptions options, MemoryBudgets.Reservation memory) {
         this.options = options;
@@ -99,7 +100,9 @@ public final class KubernetesDecoder {
         return text.contains("apiVersion") && text.contains("kind") && text.contains("metadata");
     }
 
-    /** Sets the summary early, so that a malformed object has one too. */
+    /**
+     * Reads an object in Kubernetes' protobuf envelope. Sets the summary early, so that a malformed object has one too.
+     */
     private Fields readProtobuf(ByteString value, DecodingBudget budget, DecodedValue.Builder decoded)
             throws IOException {
         var reader = new ProtobufReader(budget, options.getShowManagedFields());

@@ -93,7 +93,10 @@ record ProtobufReader(DecodingBudget budget, boolean managedFields) {
         }
     }
 
-    /** Go writes every field that is no pointer to protobuf, even if its JSON omits it. */
+    /**
+     * Returns whether Go's JSON would omit this value. Go writes every field that is no pointer to protobuf, even if
+     * its JSON omits it.
+     */
     private static boolean isOmitted(Field field, @Nullable Object value) {
         if (field.is(JsonOption.POINTER)) return false;
         if (value == null) return field.is(JsonOption.OMITZERO);
@@ -102,7 +105,10 @@ record ProtobufReader(DecodingBudget budget, boolean managedFields) {
                 && EMPTY.contains(value);
     }
 
-    /** The cases are the types that have their own {@code MarshalJSON}. */
+    /**
+     * Reads a message as the value that it has in JSON. The cases are the types that have their own
+     * {@code MarshalJSON}.
+     */
     private @Nullable Object message(ByteString bytes, MessageType type, int depth) throws IOException {
         var object = read(bytes, type, depth);
         var first = type.fields().get(1);
@@ -169,7 +175,10 @@ record ProtobufReader(DecodingBudget budget, boolean managedFields) {
         };
     }
 
-    /** The wire format does not tell them apart, but the tags of the first three fields are control characters. */
+    /**
+     * Reads a length-delimited field of unknown type as a message, a text or bytes. The wire format does not tell them
+     * apart, but the tags of the first three fields are control characters.
+     */
     private Object textOrMessage(ByteString bytes, int depth) throws IOException {
         int printable = 0;
         while (printable < bytes.size() && (bytes.byteAt(printable) & 0xff) >= ' ') printable++;

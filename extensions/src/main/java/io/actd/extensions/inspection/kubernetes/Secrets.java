@@ -20,12 +20,15 @@ final class Secrets {
 
     private Secrets() {}
 
-    /** For a value that cannot be decoded. */
+    /** Returns whether a value that cannot be decoded looks like a Secret. */
     static boolean mayBeSecret(ByteString value) {
         return KIND.matcher(value.toString(StandardCharsets.ISO_8859_1)).find();
     }
 
-    /** Keeps the names of the entries. Unless the key is empty, each gets a fingerprint of its value. */
+    /**
+     * Replaces the values of a Secret with placeholders, and keeps the names of the entries. Unless the key is empty,
+     * each gets a fingerprint of its value.
+     */
     static void hide(Fields secret, ByteString key) {
         secret.object("metadata").computeIfPresent("annotations", (name, value) -> hideEntries(value, key));
         secret.replaceAll((name, value) -> SHOWN.contains(name) ? value : hideEntries(value, key));
@@ -37,7 +40,10 @@ final class Secrets {
         return entries;
     }
 
-    /** A hash without a key would let the reader of a screenshot test guesses. */
+    /**
+     * Returns the text that replaces a secret value, with a keyed fingerprint if there is a key. A hash without a key
+     * would let the reader of a screenshot test guesses.
+     */
     private static String placeholder(String name, @Nullable Object value, ByteString key) {
         if (key.isEmpty()) return "<hidden>";
         var text =

@@ -43,7 +43,7 @@ record YamlWriter(Emitter emitter, DecodingBudget budget) {
     /** The emitter would write these unescaped, as line breaks. */
     private static final CharMatcher UNICODE_BREAKS = CharMatcher.anyOf("\u0085\u2028\u2029");
 
-    /** Returns UTF-8. */
+    /** Returns the YAML text in UTF-8. */
     static ByteString write(Fields object, DecodingBudget budget) throws IOException {
         var yaml = ByteString.newOutput();
         var charged = new FilterOutputStream(yaml) {
@@ -92,7 +92,10 @@ record YamlWriter(Emitter emitter, DecodingBudget budget) {
         }
     }
 
-    /** The emitter uses quotes instead if the text does not allow the style. */
+    /**
+     * Returns the style in which a text is read back as the same string. The emitter uses quotes instead if the text
+     * does not allow the style.
+     */
     private static ScalarStyle style(String text) {
         if (UNICODE_BREAKS.matchesAnyOf(text)) return ScalarStyle.DOUBLE_QUOTED;
         if (text.contains("\n")) return ScalarStyle.LITERAL;

@@ -44,7 +44,7 @@ public final class FairShares {
         used += cost;
     }
 
-    /** Does nothing if the key is not charged. */
+    /** Takes back the charge for a key, if there is one. */
     public void remove(ByteString key) {
         var charge = byKey.remove(key);
         if (charge == null) return;

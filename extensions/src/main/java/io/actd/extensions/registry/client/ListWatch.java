@@ -103,7 +103,9 @@ public record ListWatch(LocalClient client, List<ByteString> prefixes, boolean l
                 .concatLazy(Source.lazySource(() -> watch(revision + 1, isCurrent)));
     }
 
-    /** Completes as soon as one of the watches ends, or another list is due. */
+    /**
+     * Watches all prefixes from a revision on. Completes as soon as one of the watches ends, or another list is due.
+     */
     private Source<Update, ?> watch(long startRevision, BooleanSupplier isCurrent) {
         Source<Update, ?> all = Source.tick(POLL_INTERVAL, POLL_INTERVAL, List.<Update>of())
                 .takeWhile(none -> isCurrent.getAsBoolean() && !relist.getAsBoolean())
@@ -117,7 +119,7 @@ public record ListWatch(LocalClient client, List<ByteString> prefixes, boolean l
         return all;
     }
 
-    /** Returns a lazy view. */
+    /** Returns a lazy view of a page of key-values as updates. */
     private static List<Update> updates(ByteString prefix, List<KeyValue> page, boolean listed) {
         var changes = Lists.transform(page, keyValue -> {
             var id = keyValue.getKey().substring(prefix.size());
@@ -129,7 +131,10 @@ public record ListWatch(LocalClient client, List<ByteString> prefixes, boolean l
         return Lists.transform(Lists.partition(changes, MAX_CHANGES), part -> new Changes(prefix, List.copyOf(part)));
     }
 
-    /** A key is a slice of its record or of its request, which would stay in memory as long as the key. */
+    /**
+     * Copies a key into an array of its own. A key is a slice of its record or of its request, which would stay in
+     * memory as long as the key.
+     */
     private static ByteString copy(ByteString slice) {
         return ByteString.copyFrom(slice.asReadOnlyByteBuffer());
     }

@@ -29,7 +29,10 @@ public record Tenants(List<ByteString> quotaPrefixes) {
         return ofCheck.size() - CHECKS.size() > Math.max(0, own.size() - prefix.size()) ? ofCheck : own;
     }
 
-    /** The last prefix at or before a key starts with every prefix of the key, so the search continues with their common part. */
+    /**
+     * Returns the longest prefix with a quota that contains the key, or {@code NONE}. The last prefix at or before a
+     * key starts with every prefix of the key, so the search continues with their common part.
+     */
     private ByteString innermost(ByteString key) {
         int found = Collections.binarySearch(quotaPrefixes, key, ByteString.unsignedLexicographicalComparator());
         if (found >= 0) return quotaPrefixes.get(found);

@@ -78,7 +78,10 @@ final class Answer {
         };
     }
 
-    /** If there is no address, the alias stands alone, because a recursive resolver may still be able to follow it. */
+    /**
+     * Adds the addresses of an alias's target outside the zone. If there is no address, the alias stands alone, because
+     * a recursive resolver may still be able to follow it.
+     */
     private CompletableFuture<Integer> resolveOutside(Name host, int type, long maxTtlSeconds) {
         if (type != Type.A && type != Type.AAAA) return completedFuture(Rcode.NOERROR);
         return hosts.resolve(host, type).thenApply(addresses -> {
@@ -87,7 +90,10 @@ final class Answer {
         });
     }
 
-    /** {@code _web._tcp.PARENT} has the SRV records of {@code web.PARENT} (RFC 2782). */
+    /**
+     * Returns the records of a name by type, or null if the name does not exist. {@code _web._tcp.PARENT} has the SRV
+     * records of {@code web.PARENT} (RFC 2782).
+     */
     private @Nullable Map<Integer, RecordSet> find(Name name) {
         var sets = zone.find(name);
         if (sets != null) return sets;
@@ -149,7 +155,10 @@ final class Answer {
         return true;
     }
 
-    /** Additional records that do not fit are omitted without TC (RFC 2181 §9). */
+    /**
+     * Adds the known addresses of a target to the additional section. Additional records that do not fit are omitted
+     * without TC (RFC 2181 §9).
+     */
     private void addAddresses(Name target) {
         boolean inZone = target.subdomain(origin);
         var sets = Objects.requireNonNullElse(zone.find(target), Map.<Integer, RecordSet>of());
@@ -165,7 +174,9 @@ final class Answer {
         }
     }
 
-    /** The SOA record tells resolvers how long to cache the absence (RFC 2308). */
+    /**
+     * Adds the SOA record, which tells resolvers how long to cache the absence (RFC 2308), and returns {@code rcode}.
+     */
     private int negative(int rcode) {
         var soa =
                 Objects.requireNonNull(Objects.requireNonNull(zone.find(origin)).get(Type.SOA));

@@ -58,7 +58,10 @@ final class DnsPorts {
     private final SequencedSet<Channel> connections = new LinkedHashSet<>();
 
     /**
-     * @param maxConnections a further connection closes the least recently used one, so idle clients cannot block others
+     * Creates an instance with no open port yet.
+     *
+     * @param maxConnections a further connection closes the least recently used one, so idle clients cannot block
+     *     others
      * @param idleTimeout closes a connection that has not accepted a response for this long
      */
     DnsPorts(Responder responder, DnsMeters metrics, int maxConnections, Duration idleTimeout) {
@@ -117,7 +120,7 @@ final class DnsPorts {
                         new TcpHandler());
     }
 
-    /** Completes when all sockets are closed. Idempotent. */
+    /** Closes all sockets, and completes when they are closed. */
     CompletableFuture<Void> close() {
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         return closed;

@@ -78,7 +78,9 @@ public final class DnsServer {
         }
     }
 
-    /** Instances come first, so that they get the memory. */
+    /**
+     * Returns the parser for each prefix, in the order of loading. Instances come first, so that they get the memory.
+     */
     private static Map<ByteString, ZoneUpdater.Parser> parsers(DnsSettings settings, RecordParser parser) {
         var parsers = new LinkedHashMap<ByteString, ZoneUpdater.Parser>();
         parsers.put(
@@ -91,7 +93,7 @@ public final class DnsServer {
         return parsers;
     }
 
-    /** Completes when the ports are closed. Idempotent. */
+    /** Stops the server, and completes when the ports are closed. */
     public CompletableFuture<Void> stop() {
         updates.shutdown();
         return ports.close();

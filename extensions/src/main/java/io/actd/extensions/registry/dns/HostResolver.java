@@ -102,6 +102,8 @@ final class HostResolver {
     private final RateLimitedLogger warnings;
 
     /**
+     * Creates a resolver with an empty cache.
+     *
      * @param recursors if there are none, no name has an address
      * @param maxWait from the start of a lookup until its queries are answered without it
      * @param executor reads the hosts file, and handles the responses of the recursors
@@ -114,7 +116,7 @@ final class HostResolver {
         this.warnings = new RateLimitedLogger(LoggerFactory.getLogger(HostResolver.class), clock);
     }
 
-    /** Has none of dnsjava's caches, which are not bounded in bytes. */
+    /** Creates a session without dnsjava's caches, which are not bounded in bytes. */
     private static LookupSession session(List<InetSocketAddress> recursors, Executor executor) {
         var resolvers = recursors.stream().<Resolver>map(Recursor::new).toList();
         var failover = new ExtendedResolver(resolvers);

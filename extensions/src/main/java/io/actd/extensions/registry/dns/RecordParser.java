@@ -140,7 +140,10 @@ final class RecordParser {
         return withTarget(owners, host);
     }
 
-    /** The target of an SRV, MX or NS record is a name, so an IP address needs one that resolves. */
+    /**
+     * Returns the owners, plus one for the host if that is an IP address. The target of an SRV, MX or NS record is a
+     * name, so an IP address needs one that resolves.
+     */
     private static List<Owner> withTarget(List<Owner> owners, @Nullable Host host) {
         var all = new ArrayList<>(owners);
         if (host != null && host.record().type() != Type.CNAME) all.add(new Owner(host.name(), List.of(host.record())));
@@ -194,7 +197,10 @@ final class RecordParser {
         return unreserved(name);
     }
 
-    /** Otherwise a key could add addresses to the SRV targets of another service. */
+    /**
+     * Returns the name, or throws if it is one of those that are reserved for addresses. Otherwise a key could add
+     * addresses to the SRV targets of another service.
+     */
     private Name unreserved(Name name) {
         if (name.subdomain(addresses) && !name.equals(addresses)) {
             throw new IllegalArgumentException("names below " + addresses + " are reserved");
@@ -202,7 +208,10 @@ final class RecordParser {
         return name;
     }
 
-    /** Both {@code prod/web} and {@code web.prod} become {@code web.prod.PARENT}. */
+    /**
+     * Converts the path of a key to a DNS name. Both {@code prod/web} and {@code web.prod} become
+     * {@code web.prod.PARENT}.
+     */
     private static Name name(String path, Name parent) {
         var name = parent;
         try {
@@ -218,7 +227,10 @@ final class RecordParser {
         }
     }
 
-    /** As in Go, 0 means that the field is not set. */
+    /**
+     * Parses a field as an integer from 0 to {@code max}, or returns the default if it is not set. As in Go, 0 means
+     * that the field is not set.
+     */
     private static int number(Map<String, String> fields, String name, int defaultValue, int max) {
         var number = Ints.tryParse(fields.getOrDefault(name, "0"));
         if (number == null || number < 0 || number > max) {

@@ -80,7 +80,10 @@ record Responder(Name origin, int maxUdpBytes, HostResolver hosts, Supplier<@Nul
         return response.toWire();
     }
 
-    /** Returns null for a response, because two servers that answered responses could do so forever. */
+    /**
+     * Returns the header of a query, or null if the packet is too short. Returns null for a response, because two
+     * servers that answered responses could do so forever.
+     */
     private static @Nullable Header queryHeader(byte[] packet) {
         try {
             var header = new Header(packet);
@@ -90,7 +93,10 @@ record Responder(Name origin, int maxUdpBytes, HostResolver hosts, Supplier<@Nul
         }
     }
 
-    /** Returns null if the query is malformed. Besides its question it may have the SOA of an IXFR, OPT and TSIG. */
+    /**
+     * Parses a query, and returns null if it is malformed. Besides its question it may have the SOA of an IXFR, OPT and
+     * TSIG.
+     */
     private static @Nullable Message parse(Header header, byte[] packet) {
         if (header.getCount(Section.QUESTION) != 1
                 || header.getCount(Section.ANSWER) > 0

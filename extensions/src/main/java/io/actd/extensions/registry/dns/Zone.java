@@ -42,12 +42,12 @@ final class Zone {
             return new Rdata(type, ttlSeconds, data, true);
         }
 
-        /** The type, or A for all that answers a query for addresses. */
+        /** Returns the type, or A for all that answers a query for addresses. */
         private int kind() {
             return type == Type.AAAA || type == Type.CNAME ? Type.A : type;
         }
 
-        /** The priority of an SRV or MX record, followed by a hash that is the same in every process. */
+        /** Returns the priority of an SRV or MX record, followed by a hash that is the same in every process. */
         private long rank() {
             long priority = type == Type.SRV || type == Type.MX
                     ? data.asReadOnlyByteBuffer().getChar()
@@ -102,7 +102,11 @@ final class Zone {
     private final FairShares shares = new FairShares();
     private long bytes;
 
-    /** @param apex the records that no key publishes */
+    /**
+     * Creates a zone without keys.
+     *
+     * @param apex the records that no key publishes
+     */
     Zone(Name origin, List<Owner> apex) {
         this.origin = origin;
         count(ByteString.EMPTY, apex, 1);
@@ -144,7 +148,10 @@ final class Zone {
         return leftOut;
     }
 
-    /** What a key would take if no other key had any of its names, so that its cost does not depend on other keys. */
+    /**
+     * Returns what a key would take if no other key had any of its names, so that its cost does not depend on other
+     * keys.
+     */
     private long unsharedBytes(Change change) {
         long sum = KEY_BYTES + (long) change.key().size();
         var below = origin;
@@ -171,7 +178,11 @@ final class Zone {
         if (owners != null) count(key, owners, -1);
     }
 
-    /** @param delta 1 to add the owners, -1 to remove them */
+    /**
+     * Adds or removes the records of a key, and accounts for their memory.
+     *
+     * @param delta 1 to add the owners, -1 to remove them
+     */
     private void count(ByteString key, List<Owner> owners, long delta) {
         bytes += delta * (KEY_BYTES + key.size());
         for (var owner : owners) {

@@ -36,7 +36,11 @@ final class ZoneUpdater {
     private volatile @Nullable Zone served;
     private volatile boolean incomplete;
 
-    /** @param parsers by prefix */
+    /**
+     * Creates an updater that begins with an empty zone.
+     *
+     * @param parsers by prefix
+     */
     ZoneUpdater(Map<ByteString, Parser> parsers, Supplier<Zone> emptyZone, Environment environment, DnsMeters metrics) {
         this.parsers = parsers;
         this.emptyZone = emptyZone;
@@ -46,7 +50,7 @@ final class ZoneUpdater {
         this.updated = emptyZone.get();
     }
 
-    /** Returns null until the first list has ended. */
+    /** Returns the zone that is served, or null until the first list has ended. */
     @Nullable
     Zone zone() {
         return served;

@@ -103,7 +103,10 @@ final class Check {
         return publishedRevision;
     }
 
-    /** Returns false if the definition is gone or different. Putting it again, e.g. with a new lease, keeps the counts. */
+    /**
+     * Adopts a newer revision of the check's definition key. Returns false if the definition is gone or different.
+     * Putting it again, e.g. with a new lease, keeps the counts.
+     */
     boolean follow(KeyValue source) {
         if (source.getModRevision() <= modRevision) return true;
         if (source.getCreateRevision() != createRevision

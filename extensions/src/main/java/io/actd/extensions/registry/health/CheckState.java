@@ -16,12 +16,12 @@ record CheckState(boolean passing, String output, long sinceMillis) {
     private static final String NOT_PROBED = "not probed yet";
     private static final int MAX_BYTES = 4096;
 
-    /** The state of a new check, which its first result replaces. */
+    /** Returns the state of a new check, which its first result replaces. */
     static CheckState initial(long nowMillis) {
         return new CheckState(false, NOT_PROBED, nowMillis);
     }
 
-    /** Returns empty for a value that no leader has written. */
+    /** Parses the value of a status key. Returns empty for one that no leader has written. */
     static Optional<CheckState> parse(ByteString value) {
         if (value.size() > MAX_BYTES) return Optional.empty();
         try {

@@ -26,12 +26,15 @@ record CheckStore(LocalClient client, long term, ByteString servicePrefix) {
     static final ByteString DEFINITIONS = Tenants.CHECKS;
     static final ByteString STATUSES = ByteString.copyFromUtf8(InstanceKey.STATUS_PREFIX);
 
-    /** See {@link LocalClient#get}. */
+    /**
+     * Reads the key of a check under this prefix from the local store, and blocks meanwhile; see
+     * {@link LocalClient#get}.
+     */
     KeyValue get(ByteString prefix, ByteString id) {
         return client.get(prefix.concat(id));
     }
 
-    /** Returns 0 if the instance key does not exist. */
+    /** Returns the mod revision of the instance key, or 0 if that does not exist. */
     long instanceRevision(ByteString id) {
         return DefinitionParser.isInstance(id) ? get(servicePrefix, id).getModRevision() : 0;
     }

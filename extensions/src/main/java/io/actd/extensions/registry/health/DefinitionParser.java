@@ -51,7 +51,11 @@ final class DefinitionParser {
 
     private DefinitionParser() {}
 
-    /** @param id the key without its prefix, {@code NAME/HOST:PORT} */
+    /**
+     * Parses the definition of a check. A malformed one becomes a {@link Definition.Invalid} with the reason.
+     *
+     * @param id the key without its prefix, {@code NAME/HOST:PORT}
+     */
     static Definition parse(ByteString id, ByteString value) {
         try {
             return valid(id, value);
@@ -130,7 +134,10 @@ final class DefinitionParser {
         throw new IllegalArgumentException("target must be HOST:PORT");
     }
 
-    /** The syntax of a URI excludes spaces and line breaks, with which a path could add headers or requests. */
+    /**
+     * Validates the path of an HTTP check, and escapes the characters that are not ASCII. The syntax of a URI excludes
+     * spaces and line breaks, with which a path could add headers or requests.
+     */
     private static String path(String text) {
         try {
             var uri = new URI(text);
@@ -142,7 +149,10 @@ final class DefinitionParser {
         throw new IllegalArgumentException("path must be the path of a URL, such as /health");
     }
 
-    /** No reason quotes a value, because reasons go to the log and to the status key. */
+    /**
+     * Reads and validates the headers of an HTTP check. No reason quotes a value, because reasons go to the log and to
+     * the status key.
+     */
     private static Map<String, String> headers(JsonNode json) {
         var object = json.path("headers");
         if (object.isMissingNode()) return Map.of();

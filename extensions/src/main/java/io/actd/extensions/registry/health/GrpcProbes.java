@@ -30,7 +30,10 @@ final class GrpcProbes {
     /** Shared, because each holds a copy of the trust store. */
     private final Map<Probe.Tls, SslContext> contexts = new EnumMap<>(Probe.Tls.class);
 
-    /** Passes if the service is SERVING. A channel to a socket address uses neither a resolver nor a proxy. */
+    /**
+     * Starts a gRPC health check, which passes if the service is SERVING. A channel to a socket address uses neither a
+     * resolver nor a proxy.
+     */
     void check(Probe probe, InetSocketAddress address, CompletableFuture<Result> result) throws SSLException {
         var builder = NettyChannelBuilder.forAddress(address)
                 .overrideAuthority(

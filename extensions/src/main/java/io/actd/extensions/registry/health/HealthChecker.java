@@ -189,7 +189,10 @@ public final class HealthChecker {
         return Behaviors.same();
     }
 
-    /** A failed read or removal fails the update, so that another list repeats it. */
+    /**
+     * Applies changed keys to the checks, unless they were read under an earlier leadership. A failed read or removal
+     * fails the update, so that another list repeats it.
+     */
     private void onUpdated(Updated updated) {
         if (leadership == null || !leadership.store().equals(updated.store())) return;
         try {
@@ -235,7 +238,10 @@ public final class HealthChecker {
         else run(change.id(), change.keyValue(), store);
     }
 
-    /** A client may register an instance whose check is critical, and the next probe may be hours away. */
+    /**
+     * Has a check reconcile its keys, because its instance key has changed. A client may register an instance whose
+     * check is critical, and the next probe may be hours away.
+     */
     private void onInstance(ListWatch.Change change) {
         var check = checks.get(change.id());
         if (check != null) check.reconcile();
@@ -284,7 +290,10 @@ public final class HealthChecker {
         return running != null;
     }
 
-    /** The status key identifies the check's own instance key, but may have been deleted with the definition. */
+    /**
+     * Stops a check whose definition is gone, and deletes its keys. The status key identifies the check's own instance
+     * key, but may have been deleted with the definition.
+     */
     private void remove(ByteString id, CheckStore store) {
         var check = checks.get(id);
         long published = check == null ? 0 : check.publishedRevision();

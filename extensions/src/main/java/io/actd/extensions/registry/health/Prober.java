@@ -124,7 +124,10 @@ final class Prober implements AutoCloseable {
         }
     }
 
-    /** A connection to the wildcard address would reach this host, whichever network contains it. */
+    /**
+     * Returns whether the address is in an allowed network, and is not the wildcard address. A connection to the
+     * wildcard address would reach this host, whichever network contains it.
+     */
     private boolean isAllowed(InetAddress address) {
         return !address.isAnyLocalAddress() && allowed.stream().anyMatch(network -> network.contains(address));
     }

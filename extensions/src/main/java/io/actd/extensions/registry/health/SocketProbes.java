@@ -57,7 +57,7 @@ final class SocketProbes {
         this.loop = loop;
     }
 
-    /** Passes if the connection is accepted. */
+    /** Starts a probe that passes if the connection is accepted. */
     void tcp(InetSocketAddress address, CompletableFuture<Result> result) {
         connect(address, result, new ChannelInboundHandlerAdapter() {
             @Override
@@ -68,8 +68,8 @@ final class SocketProbes {
     }
 
     /**
-     * Passes if a GET has the status 2xx, whatever becomes of the body. The body is read and discarded, because a server
-     * fails to write to a closed connection.
+     * Starts a probe that passes if a GET has the status 2xx, whatever becomes of the body. The body is read and
+     * discarded, because a server fails to write to a closed connection.
      *
      * @param atTimeout takes the result that applies if the body does not end in time
      */

@@ -19,7 +19,10 @@ final class StateTracker {
         return state;
     }
 
-    /** The first result of a new check and a rejection count at once. */
+    /**
+     * Counts the result of a probe, and changes the state once enough results in a row contradict it. The first result
+     * of a new check and a rejection count at once.
+     */
     void record(Probe.Result result, long nowMillis) {
         boolean contradicts = result.passed() != state.passing();
         contradictions = contradicts ? contradictions + 1 : 0;
