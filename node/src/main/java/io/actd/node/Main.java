@@ -43,7 +43,10 @@ public final class Main {
 
     private Main() {}
 
-    /** Not a constant, because Logback may print to {@code System.out} as it starts, which must be redirected by then. */
+    /**
+     * Returns the logger. It is not a constant, because Logback may print to {@code System.out} as it starts, which
+     * must be redirected by then.
+     */
     private static Logger log() {
         return LoggerFactory.getLogger(Main.class);
     }
@@ -102,8 +105,8 @@ public final class Main {
     }
 
     /**
-     * Java cannot tell whether stderr is a terminal, so {@code bin/actd} sets a variable. This looks at the unparsed flags,
-     * because parsing them already logs.
+     * Returns whether stderr is a terminal and no logging flag is set. Java cannot tell whether stderr is a terminal,
+     * so {@code bin/actd} sets a variable. This looks at the unparsed flags, because parsing them already logs.
      */
     private static boolean isLogForTerminal(List<String> args, Map<String, String> environment) {
         Predicate<String> isSet =
@@ -146,7 +149,10 @@ public final class Main {
         return RUNNING;
     }
 
-    /** A configuration file replaces command line and environment (spec OP-7). */
+    /**
+     * Returns the flags of the configuration file, or else those of the command line and the environment. A
+     * configuration file replaces command line and environment (spec OP-7).
+     */
     static FlagValues applyFileOrEnvironment(FlagTable table, FlagValues commandLine, Map<String, String> environment)
             throws ConfigException, ShadowedVariableException {
         var file = commandLine.isSet("config-file")

@@ -38,7 +38,7 @@ final class MemberProcess implements HostProcess {
         return Optional.of(WITHOUT_MANIFESTS);
     }
 
-    /** The settings from {@code -Dconfig.file} and {@code -Dpekko.…}. */
+    /** Returns the settings from {@code -Dconfig.file} and {@code -Dpekko.…}. */
     @Override
     public Config overrides() {
         return ConfigFactory.defaultOverrides()

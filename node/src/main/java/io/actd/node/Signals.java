@@ -37,7 +37,10 @@ final class Signals {
         });
     }
 
-    /** Uses reflection: {@code sun.misc.Signal} is supported, but javac's warning about it cannot be suppressed. */
+    /**
+     * Installs the handler of one signal. Uses reflection: {@code sun.misc.Signal} is supported, but javac's warning
+     * about it cannot be suppressed.
+     */
     private static void handle(String name, Runnable action) {
         try {
             var signal = Class.forName("sun.misc.Signal");

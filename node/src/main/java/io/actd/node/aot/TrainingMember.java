@@ -84,7 +84,7 @@ final class TrainingMember implements AutoCloseable {
         return connect("http", null);
     }
 
-    /** Requires {@link #startProcess}. */
+    /** Returns a client for the TLS port, which exists only after {@link #startProcess}. */
     RpcClient connectWithTls() throws IOException {
         return connect("https", keyFiles().certificate());
     }
@@ -173,7 +173,7 @@ final class TrainingMember implements AutoCloseable {
         }
     }
 
-    /** The JVM writes the cache in a child process. */
+    /** Kills a process and its descendants, because the JVM writes the cache in a child process. */
     private static void kill(Process process) {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly().onExit().join();

@@ -35,10 +35,11 @@ public final class TrainingRun {
     private TrainingRun() {}
 
     /**
-     * Exits with status 1 if the workload did not finish; the cache is still written if the member stopped gracefully.
+     * Runs the workload against a cluster of three members, one of which records the AOT cache. Exits with status 1 if
+     * the workload did not finish; the cache is still written if the member stopped gracefully.
      *
-     * @param args the launcher, a directory for data and logs, the JVM option that creates the cache, and the ID of the process
-     *     that waits for the cache, whose exit cancels the run
+     * @param args the launcher, a directory for data and logs, the JVM option that creates the cache, and the ID of the
+     *     process that waits for the cache, whose exit cancels the run
      */
     public static void main(String[] args) {
         Logging.initialize(LogSettings.DEFAULT);

@@ -74,7 +74,11 @@ final class TrainingWorkload {
         return stream.next(client.settings().callTimeout().toNanos());
     }
 
-    /** @param peer writes through another member, if there is one */
+    /**
+     * Runs one round of puts, ranges, watches and leases, and then compacts.
+     *
+     * @param peer writes through another member, if there is one
+     */
     void runRound(RpcClient peer) {
         peer.callMany(KVGrpc.getPutMethod(), this::put, KEYS, IN_FLIGHT);
         client.callMany(KVGrpc.getPutMethod(), this::put, KEYS, KEYS);
@@ -162,7 +166,7 @@ final class TrainingWorkload {
         return RangeRequest.newBuilder().setKey(key).build();
     }
 
-    /** Sorted by number. */
+    /** Returns the key of an object. The keys sort by their numbers. */
     private static ByteString objectKey(int number) {
         return ByteString.copyFromUtf8(OBJECTS + (1000 + number));
     }

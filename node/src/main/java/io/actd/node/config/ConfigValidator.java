@@ -58,7 +58,7 @@ public final class ConfigValidator {
         settings.deprecations().forEach(log::warn); // spec OP-9
     }
 
-    /** V3. */
+    /** Requires advertised client URLs if the listen URLs are set (V3). */
     private void checkAdvertisedClientUrls() throws ConfigException {
         if (settings.isSet("listen-client-urls") && !settings.isSet("advertise-client-urls")) {
             throw new ConfigException(
@@ -66,7 +66,7 @@ public final class ConfigValidator {
         }
     }
 
-    /** V2. */
+    /** Requires an IP address, localhost or a Unix socket in each listen URL (V2). */
     private void checkListenUrls() throws ConfigException {
         for (var flag : List.of(
                 "listen-peer-urls",
@@ -82,7 +82,7 @@ public final class ConfigValidator {
         }
     }
 
-    /** V16. */
+    /** Checks the form of the advertised peer and client URLs (V16). */
     private void checkAdvertiseUrls() throws ConfigException {
         checkAdvertiseUrls("initial-advertise-peer-urls", "must be \"host:port\"");
         checkAdvertiseUrls(
@@ -99,7 +99,10 @@ public final class ConfigValidator {
         }
     }
 
-    /** V4, V5. */
+    /**
+     * Allows only one way to find the initial members, and requires the discovery token and endpoints together (V4,
+     * V5).
+     */
     private void checkBootstrapMethod() throws ConfigException {
         var ways = Stream.of("initial-cluster", "discovery-endpoints", "discovery-srv")
                 .filter(flag -> settings.isSet(flag) && !settings.text(flag).isEmpty())
@@ -114,7 +117,9 @@ public final class ConfigValidator {
         }
     }
 
-    /** V7, V8, V9. */
+    /**
+     * Requires a positive heartbeat interval, and a bounded election timeout of at least five heartbeats (V7, V8, V9).
+     */
     private void checkRaftTiming() throws ConfigException {
         for (var flag : List.of("heartbeat-interval", "election-timeout")) {
             if (settings.number(flag) == 0) throw new ConfigException("--" + flag + " must be >0 (set to 0ms)");
@@ -131,7 +136,7 @@ public final class ConfigValidator {
         }
     }
 
-    /** V12. */
+    /** Checks that the TLS versions are known, and agree with each other and with the cipher suites (V12). */
     private void checkTlsVersions() throws ConfigException {
         var min = settings.text("tls-min-version");
         var max = settings.text("tls-max-version");
@@ -167,7 +172,7 @@ public final class ConfigValidator {
         log.warn("{}; only TLS 1.3 is enabled", problem);
     }
 
-    /** V14. */
+    /** Requires a certificate and a key, or {@code --auto-tls}, if a client or metrics URL uses TLS (V14). */
     private void checkCertificates() throws ConfigException {
         var complete = !settings.text("cert-file").isEmpty()
                 && !settings.text("key-file").isEmpty();
@@ -188,7 +193,10 @@ public final class ConfigValidator {
         }
     }
 
-    /** Certificates and keys must be given in pairs (spec OP-114). */
+    /**
+     * Rejects TLS flags that are incomplete or exclude each other. Certificates and keys must be given in pairs (spec
+     * OP-114).
+     */
     private void checkTlsFiles() throws ConfigException {
         for (var side : List.of("", "client-", "peer-", "peer-client-")) {
             var key = settings.text(side + "key-file");
@@ -213,7 +221,7 @@ public final class ConfigValidator {
         }
     }
 
-    /** V15. */
+    /** Rejects a URL that is given for both gRPC and HTTP clients (V15). */
     private void checkHttpUrls() throws ConfigException {
         var grpc = settings.urls("listen-client-urls").stream().map(Url::text).toList();
         for (var url : settings.urls("listen-client-http-urls")) {
@@ -224,7 +232,7 @@ public final class ConfigValidator {
         }
     }
 
-    /** V19. */
+    /** Requires a sampling rate from 0 to a million if tracing is enabled (V19). */
     private void checkTracing() throws ConfigException {
         var rate = settings.number("distributed-tracing-sampling-rate");
         if (settings.bool("enable-distributed-tracing") && (rate < 0 || rate > 1_000_000)) {
@@ -233,7 +241,7 @@ public final class ConfigValidator {
         }
     }
 
-    /** V21. */
+    /** Requires a positive {@code --compact-hash-check-time} (V21). */
     private void checkCompactHashInterval() throws ConfigException {
         var time = settings.duration("compact-hash-check-time");
         if (time.isZero() || time.isNegative()) {
@@ -241,7 +249,7 @@ public final class ConfigValidator {
         }
     }
 
-    /** Spec operations.md §3. */
+    /** Checks that the two gates for lease checkpoints agree (spec operations.md §3). */
     private void checkFeatureGates() throws ConfigException {
         var gates = settings.gates();
         var persist = gates.getOrDefault(FeatureGate.LeaseCheckpointPersist, false);
@@ -254,7 +262,10 @@ public final class ConfigValidator {
             log.warn("LeaseCheckpointPersist=false has no effect: checkpoints are always persisted");
     }
 
-    /** Not checked by etcd: limits that would reject every request, or admit requests too large to send to a peer. */
+    /**
+     * Rejects limits that would fail every request, or admit requests too large to send to a peer. etcd does not check
+     * them.
+     */
     private void checkLimits() throws ConfigException {
         for (var flag : List.of("max-txn-ops", "max-request-bytes")) {
             if (settings.number(flag) == 0) throw new ConfigException("--" + flag + " must be >0 (set to 0)");
@@ -274,7 +285,10 @@ public final class ConfigValidator {
         }
     }
 
-    /** Not checked by etcd: a setting that changes behaviour is honoured or rejected, never silently ignored. */
+    /**
+     * Rejects the settings that actd does not support, because one that changes behaviour must never be silently
+     * ignored.
+     */
     private void checkSupported() throws ConfigException {
         for (var flag : settings.changedFlags()) {
             if (flag.support() == Flag.Support.REJECTED) {
@@ -307,7 +321,10 @@ public final class ConfigValidator {
         }
     }
 
-    /** V20 and the thresholds of spec operations.md §2.1. */
+    /**
+     * Warns about the default name, an invalid bcrypt cost and a very large request limit (V20, spec operations.md
+     * §2.1).
+     */
     private void warnAboutValues() {
         if (settings.text("name").equals("default")) {
             log.atWarn()

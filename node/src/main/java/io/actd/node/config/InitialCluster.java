@@ -147,7 +147,7 @@ public record InitialCluster(Map<String, List<Url>> urlsByName) {
         }
     }
 
-    /** {@code name=url,name=url}, sorted. */
+    /** Returns {@code name=url,name=url}, sorted. */
     @Override
     public String toString() {
         return urlsByName.entrySet().stream()

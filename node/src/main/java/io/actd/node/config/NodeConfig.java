@@ -127,6 +127,9 @@ public record NodeConfig(
                 .build();
     }
 
+    /**
+     * Returns the settings of the client ports, from the flags and the parts that exist only once the member starts.
+     */
     public ApiConfig api(AuthConfig auth, ApiExtensions extensions) {
         return new NodeConfigReader(flags).api(member, auth, extensions);
     }

@@ -151,7 +151,10 @@ record NodeConfigReader(FlagValues flags) {
                 flags.text("metrics").equals("extensive"));
     }
 
-    /** Without {@code --initial-cluster} or discovery, the cluster consists of this member alone (spec OP-34). */
+    /**
+     * Reads how this member bootstraps or joins its cluster. Without {@code --initial-cluster} or discovery, the
+     * cluster consists of this member alone (spec OP-34).
+     */
     private Bootstrap bootstrap(String name, Path walDir, Optional<AutoJoin> autoJoin) throws ConfigException {
         var discovery = DiscoveryFlags.of(flags);
         return new Bootstrap(
@@ -188,7 +191,11 @@ record NodeConfigReader(FlagValues flags) {
         return Math.clamp(value, 0, Integer.MAX_VALUE);
     }
 
-    /** Spec OP-93, V10, V11. */
+    /**
+     * Reads the mode and the retention of automatic compaction (spec OP-93, V10, V11).
+     *
+     * @throws ConfigException if either is invalid
+     */
     AutoCompaction autoCompaction() throws ConfigException {
         var mode = flags.text("auto-compaction-mode");
         if (mode.isEmpty()) throw new ConfigException("undefined auto-compaction-mode");
@@ -202,7 +209,10 @@ record NodeConfigReader(FlagValues flags) {
         }
     }
 
-    /** A plain number is hours or revisions; any other text is a duration, which revision mode reads as its nanoseconds. */
+    /**
+     * Parses the retention of automatic compaction. A plain number is hours or revisions; any other text is a duration,
+     * which revision mode reads as its nanoseconds.
+     */
     private static AutoCompaction retention(String mode, String text) {
         if (text.isEmpty()) return AutoCompaction.Off.INSTANCE;
         var plain = text.matches("\\d{1,18}");

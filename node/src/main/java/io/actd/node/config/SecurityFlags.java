@@ -48,6 +48,8 @@ public record SecurityFlags(FlagValues settings) {
     }
 
     /**
+     * Reads the TLS flags for clients or for peers.
+     *
      * @param prefix that of the flags which exist without one for clients
      * @param side that of the other flags
      */

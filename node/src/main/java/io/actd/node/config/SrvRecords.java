@@ -47,7 +47,7 @@ public final class SrvRecords {
     }
 
     /**
-     * Returns the URLs in the records {@code _SERVICE[-ssl][-SUFFIX]._tcp.DOMAIN}, those with TLS first.
+     * Returns the URLs in the records {@code _SERVICE[-ssl][-SUFFIX]._tcp.DOMAIN}, those with TLS first. Blocks on DNS.
      *
      * @throws ConfigException if there are none
      */

@@ -22,7 +22,10 @@ public final class ActorSystems {
 
     private ActorSystems() {}
 
-    /** As {@link ActorSystem#create(Behavior, String, ActorSystemSetup)}, and throws what that throws. */
+    /**
+     * Calls {@link ActorSystem#create(Behavior, String, ActorSystemSetup)}. If that throws, it terminates what was
+     * started, and rethrows.
+     */
     public static <T> ActorSystem<T> create(Behavior<T> guardian, String name, ActorSystemSetup setup) {
         try {
             return ActorSystem.create(guardian, name, setup);

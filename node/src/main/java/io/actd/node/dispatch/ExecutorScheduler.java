@@ -38,7 +38,7 @@ public final class ExecutorScheduler extends AbstractScheduler implements Closea
     /** The waiting tasks that must run even if the scheduler is closed first. With these, Pekko stops its dispatchers. */
     private final Set<Runnable> runOnClose = ConcurrentHashMap.newKeySet();
 
-    /** Called by Pekko. */
+    /** Starts the scheduler's thread. Pekko calls this constructor by reflection. */
     public ExecutorScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {
         this.fatalErrors = ((MonitorableThreadFactory) threads).exceptionHandler();
         this.executor = new ScheduledThreadPoolExecutor(1, threads, (task, stopped) -> {
@@ -67,7 +67,7 @@ public final class ExecutorScheduler extends AbstractScheduler implements Closea
                 () -> dispatch(task, context), initialDelay.toNanos(), interval.toNanos(), NANOSECONDS));
     }
 
-    /** The executor would hide a failure in its future. */
+    /** Passes a due task to its context, and reports a failure, which the executor would hide in its future. */
     private void dispatch(Runnable task, ExecutionContext context) {
         try {
             context.execute(task);

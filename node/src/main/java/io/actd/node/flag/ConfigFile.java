@@ -126,7 +126,10 @@ public final class ConfigFile {
         return new Yaml(new SafeConstructor(loading), new Representer(dumping), dumping, loading, resolver);
     }
 
-    /** As in etcd, a member that listens on all addresses advertises the address of its default route. */
+    /**
+     * Returns the client URL to advertise if the file names none. As in etcd, a member that listens on all addresses
+     * advertises the address of its default route.
+     */
     private String defaultAdvertisedClientUrl() {
         var listen = settings.urls("listen-client-urls").getFirst();
         var localhost = table.get("advertise-client-urls").defaultValue();
@@ -153,7 +156,11 @@ public final class ConfigFile {
         }
     }
 
-    /** @param path the names of the enclosing maps, each followed by a dot */
+    /**
+     * Returns the known keys that resemble an unknown one.
+     *
+     * @param path the names of the enclosing maps, each followed by a dot
+     */
     private List<String> similarKeys(String path, String key) {
         var prefix = flagName(path);
         var regular = table.similarNames(flagName(key)).stream()
@@ -163,7 +170,10 @@ public final class ConfigFile {
                 .toList();
     }
 
-    /** Other unknown keys get no warning, because etcd's sample file has some. */
+    /**
+     * Warns about an unknown key that resembles a known one. Other unknown keys get no warning, because etcd's sample
+     * file has some.
+     */
     private static void warnIfMisspelled(String key, List<String> similar) {
         if (similar.isEmpty()) return;
         log.atWarn()

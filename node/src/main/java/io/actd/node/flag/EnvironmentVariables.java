@@ -67,7 +67,10 @@ public final class EnvironmentVariables {
                 .log("recognized and used environment variable");
     }
 
-    /** Also hides the passwords of other tools, such as {@code ETCD_ROOT_PASSWORD}. */
+    /**
+     * Returns the value to log, which hides passwords, including those of other tools such as
+     * {@code ETCD_ROOT_PASSWORD}.
+     */
     private static String redact(String variable, String value) {
         return variable.endsWith("_PASSWORD") ? CommandLine.REDACTED : value;
     }

@@ -39,6 +39,8 @@ public record FlagType(Kind kind, List<String> choices) {
     }
 
     /**
+     * Checks that a value can be parsed as this type.
+     *
      * @throws BadValueException if the value is invalid for this type; an empty value is valid where it means "unset"
      */
     void check(String value) throws BadValueException {
@@ -79,7 +81,7 @@ public record FlagType(Kind kind, List<String> choices) {
         return kind == Kind.BOOL;
     }
 
-    /** Go's booleans: {@code 1 t T true TRUE True 0 f F false FALSE False}. */
+    /** Parses one of Go's booleans: {@code 1 t T true TRUE True 0 f F false FALSE False}. */
     static boolean parseBool(String value) throws BadValueException {
         return switch (value) {
             case "1", "t", "T", "true", "TRUE", "True" -> true;
@@ -93,7 +95,10 @@ public record FlagType(Kind kind, List<String> choices) {
         return parseInteger(value).min(BigInteger.valueOf(Long.MAX_VALUE)).longValue();
     }
 
-    /** Go's integers: {@code 10}, {@code 1_000}, {@code 0x1f}, {@code 0o17}, {@code 017}, {@code 0b11}. */
+    /**
+     * Parses an integer in one of Go's notations: {@code 10}, {@code 1_000}, {@code 0x1f}, {@code 0o17}, {@code 017},
+     * {@code 0b11}.
+     */
     static BigInteger parseInteger(String value) throws BadValueException {
         var parts = INTEGER.matcher(value.toLowerCase(Locale.ROOT));
         if (!parts.matches()) throw new BadValueException("parse error");

@@ -38,7 +38,7 @@ final class LogLayout extends LayoutBase<ILoggingEvent> {
         return (journal ? priority(event) : "") + (console ? console(event) : json(event)) + "\n";
     }
 
-    /** One JSON object, starting with level, ts, caller and msg (spec OP-83). */
+    /** Returns one JSON object, starting with level, ts, caller and msg (spec OP-83). */
     private String json(ILoggingEvent event) {
         var line = new LinkedHashMap<String, @Nullable Object>();
         line.put("level", LogLevels.name(event));
@@ -50,7 +50,10 @@ final class LogLayout extends LayoutBase<ILoggingEvent> {
         return LogFields.of(line);
     }
 
-    /** Tab-separated time, level, logger, caller, message, then the fields as one JSON object (spec OP-84). */
+    /**
+     * Formats the time, level, logger, caller and message, and then the fields as one JSON object, with tabs between
+     * them (spec OP-84).
+     */
     private String console(ILoggingEvent event) {
         var line = new StringJoiner("\t").add(time(event)).add(LogLevels.name(event));
         if (isRaft(event)) line.add("raft");
@@ -60,8 +63,8 @@ final class LogLayout extends LayoutBase<ILoggingEvent> {
     }
 
     /**
-     * The syslog priority, which journald strips and records (sd-daemon(3)). The lines reach the journal through stderr,
-     * because its native protocol needs Unix datagram sockets, which Java does not have.
+     * Returns the syslog priority, which journald strips and records (sd-daemon(3)). The lines reach the journal
+     * through stderr, because its native protocol needs Unix datagram sockets, which Java does not have.
      */
     private static String priority(ILoggingEvent event) {
         return "<"
@@ -69,7 +72,10 @@ final class LogLayout extends LayoutBase<ILoggingEvent> {
                 + ">";
     }
 
-    /** systemd sets {@code JOURNAL_STREAM} to the device and inode of the stream that it reads (systemd.exec(5)). */
+    /**
+     * Returns whether journald reads stderr. systemd sets {@code JOURNAL_STREAM} to the device and inode of the stream
+     * that it reads (systemd.exec(5)).
+     */
     private static boolean isStandardErrorTheJournal() {
         var journal = System.getenv("JOURNAL_STREAM");
         if (journal == null) return false;
@@ -81,7 +87,7 @@ final class LogLayout extends LayoutBase<ILoggingEvent> {
         }
     }
 
-    /** Microseconds, zone {@code Z} or {@code +0200} (spec OP-83). */
+    /** Formats the time with microseconds, and a zone such as {@code Z} or {@code +0200} (spec OP-83). */
     private String time(ILoggingEvent event) {
         return TIME.format(event.getInstant().atZone(zone));
     }
@@ -105,7 +111,7 @@ final class LogLayout extends LayoutBase<ILoggingEvent> {
         return prefix + loggerName.substring(dot + 1);
     }
 
-    /** As in etcd, only Raft's lines have a logger name. */
+    /** Returns whether the line comes from the Raft node. As in etcd, only Raft's lines have a logger name. */
     private static boolean isRaft(ILoggingEvent event) {
         return event.getLoggerName().startsWith("io.actd.actors.raft.");
     }

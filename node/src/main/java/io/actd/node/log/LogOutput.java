@@ -53,7 +53,11 @@ public final class LogOutput extends OutputStream {
         this.notice = notice;
     }
 
-    /** @param notice formats the line that reports a number of dropped lines */
+    /**
+     * Starts the daemon thread that writes to a destination.
+     *
+     * @param notice formats the line that reports a number of dropped lines
+     */
     static LogOutput start(Destination destination, LongFunction<String> notice) {
         var output = new LogOutput(destination, notice);
         Thread.ofPlatform().daemon().name("actd-log").start(output::run);
@@ -120,7 +124,7 @@ public final class LogOutput extends OutputStream {
         }
     }
 
-    /** Returns null after the last line of a closed output. */
+    /** Waits for the next line, and returns it; null after the last line of a closed output. */
     private synchronized byte @Nullable [] take() throws InterruptedException {
         while (lines.isEmpty() && !closed) {
             busy = false;
@@ -151,7 +155,10 @@ public final class LogOutput extends OutputStream {
         }
     }
 
-    /** Waits for at most a second, also on an interrupted thread. This is not {@code flush}, which follows every line. */
+    /**
+     * Waits until the queued lines are written, for at most a second, also on an interrupted thread. This is not
+     * {@code flush}, which follows every line.
+     */
     synchronized void awaitWritten() {
         boolean interrupted = false;
         long deadline = System.nanoTime() + TIMEOUT.toNanos();

@@ -170,7 +170,10 @@ public final class Logging {
         return layout(current, journal ? LogSettings.JOURNAL : output).doLayout(event);
     }
 
-    /** The standard streams outlive their appenders, and the JVM itself writes to them. */
+    /**
+     * Wraps a stream so that closing it has no effect. The standard streams outlive their appenders, and the JVM itself
+     * writes to them.
+     */
     private static OutputStream keptOpen(OutputStream stream) {
         return new FilterOutputStream(stream) {
             @Override

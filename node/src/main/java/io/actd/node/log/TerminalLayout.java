@@ -41,7 +41,7 @@ final class TerminalLayout extends LayoutBase<ILoggingEvent> {
         return CONTROL.matcher(line).replaceAll(" ") + "\n";
     }
 
-    /** Returns an empty string if the event is not shown. */
+    /** Returns the short text for an event of level info; empty if the event is not shown. */
     private static String info(ILoggingEvent event, Map<String, @Nullable Object> fields) {
         return switch (String.valueOf(event.getMessage())) {
             case "Running: " ->
@@ -62,7 +62,7 @@ final class TerminalLayout extends LayoutBase<ILoggingEvent> {
         };
     }
 
-    /** For example {@code 09:30:00 warn: message: error (key=value, key=value)}. */
+    /** Formats a line such as {@code 09:30:00 warn: message: error (key=value, key=value)}. */
     private static String line(ILoggingEvent event, Map<String, @Nullable Object> fields) {
         var error = fields.remove("error");
         var details = new StringJoiner(", ", " (", ")").setEmptyValue("");

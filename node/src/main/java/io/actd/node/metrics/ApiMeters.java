@@ -97,7 +97,11 @@ final class ApiMeters extends Meters implements ApiMetrics {
     private final Map<Priority, DistributionDataPoint> queueTimes = new EnumMap<>(Priority.class);
     private final Map<Priority, CounterDataPoint> rejections = new EnumMap<>(Priority.class);
 
-    /** @param tracing null if tracing is disabled */
+    /**
+     * Registers the metrics of the client API.
+     *
+     * @param tracing null if tracing is disabled
+     */
     ApiMeters(MetricRegistry registry, MemberMeters member, Observability settings, @Nullable Tracing tracing) {
         super(registry);
         this.member = member;

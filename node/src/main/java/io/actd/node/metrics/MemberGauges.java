@@ -109,7 +109,7 @@ record MemberGauges(MetricRegistry registry, MemberApi member) {
         registry.counter(name, help, () -> store().operations().get(count));
     }
 
-    /** A snapshot replaces the store, so each scrape asks for it again. */
+    /** Returns the current store. A snapshot replaces the store, so each scrape asks for it again. */
     private MvccStore store() {
         return member.state().store();
     }

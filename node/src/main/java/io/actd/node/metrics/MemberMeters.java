@@ -105,6 +105,8 @@ public final class MemberMeters extends Meters implements MemberMetrics {
     private volatile long fsyncStartNanos;
 
     /**
+     * Registers the metrics that the member's actors report.
+     *
      * @param slowApply applies that take longer are counted and logged (spec OP-91)
      * @param tracing null if tracing is disabled
      */
@@ -165,7 +167,7 @@ public final class MemberMeters extends Meters implements MemberMetrics {
         if (nanos > slowApply.toNanos()) logSlow(op, nanos);
     }
 
-    /** Spec OP-91. */
+    /** Counts and logs a command that took too long to apply (spec OP-91). */
     private void logSlow(String op, long nanos) {
         count(MemberCounter.SLOW_APPLIES, 1);
         log.atWarn()

@@ -46,7 +46,10 @@ record StateGauges(MetricRegistry registry) {
         });
     }
 
-    /** Removed members report 0. As in etcd, a member is one of its own known peers. */
+    /**
+     * Registers the metrics of known, active and disconnected peers. Removed members report 0. As in etcd, a member is
+     * one of its own known peers.
+     */
     private void registerPeers(MemberApi member) {
         var labels = List.of("Local", "Remote");
         var local = hex(member.memberId());
@@ -71,7 +74,7 @@ record StateGauges(MetricRegistry registry) {
         });
     }
 
-    /** A limit of 0 has no series, so ratios stay finite. */
+    /** Registers the usage and the limit of each memory budget. */
     void registerMemory(MemoryBudgets memory) {
         var labels = List.of("holder");
         registry.gauges("actd_memory_held_bytes", "Bytes currently charged to the memory budget.", labels, series -> {

@@ -74,7 +74,11 @@ public final class Channels {
         return "https".equals(endpoint.getScheme()) || "unixs".equals(endpoint.getScheme());
     }
 
-    /** Resolves an endpoint to a socket file, or to an IP address and a port. */
+    /**
+     * Resolves an endpoint to a socket file, or to an IP address and a port. Blocks on DNS.
+     *
+     * @throws UnknownHostException if the host has no address
+     */
     public static SocketAddress address(URI endpoint) throws UnknownHostException {
         if ("unix".equals(endpoint.getScheme()) || "unixs".equals(endpoint.getScheme()))
             return UnixDomainSocketAddress.of(endpoint.getSchemeSpecificPart().replaceFirst("^//", ""));
@@ -94,7 +98,10 @@ public final class Channels {
         }
     }
 
-    /** A channel reveals why it is not connected only in the status of a call. */
+    /**
+     * Returns why a channel has failed to connect. A channel reveals why it is not connected only in the status of a
+     * call.
+     */
     private static IOException failure(ManagedChannel channel) {
         try (var call = new RpcStream<>(
                 channel, MaintenanceGrpc.getStatusMethod(), Duration.ZERO, Duration.ZERO, new Metadata())) {

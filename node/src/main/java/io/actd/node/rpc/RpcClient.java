@@ -109,6 +109,8 @@ public final class RpcClient implements AutoCloseable {
      * Calls a unary method with the given timeout; zero for none. If a member refuses it, the next one is tried.
      *
      * @param headers alternating names and values
+     * @throws RpcException if the call fails or times out, or if no endpoint is reachable
+     * @throws AuthenticationException if this is the first call, and the login fails
      */
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout, String... headers) {
         for (int left = settings.endpoints.size() - 1; ; left--) {
@@ -180,7 +182,10 @@ public final class RpcClient implements AutoCloseable {
         return Objects.requireNonNull(channel);
     }
 
-    /** Authenticates. Like etcdctl, tolerates a server that has authentication disabled (spec CT-3). */
+    /**
+     * Exchanges the user's password for a token. Like etcdctl, tolerates a server that has authentication disabled
+     * (spec CT-3).
+     */
     private void login() {
         var request = AuthenticateRequest.newBuilder().setName(settings.user).setPassword(settings.password);
         try {
@@ -209,6 +214,7 @@ public final class RpcClient implements AutoCloseable {
      *
      * @param fallback is tried, whenever all endpoints have failed, with those that have closed the connection at once
      * @return the first result of the fallback; empty if the client is connected
+     * @throws RpcException if no endpoint is reachable, or the thread is interrupted
      */
     public <T> Optional<T> connect(Function<URI, Optional<T>> fallback) {
         try {

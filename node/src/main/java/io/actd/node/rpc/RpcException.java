@@ -30,11 +30,15 @@ public final class RpcException extends RuntimeException {
         this.code = code;
     }
 
+    /** Returns the error for a deadline that has passed, with the text that Go's clients print. */
     public static RpcException timeout() {
         return new RpcException(DEADLINE_EXCEEDED, "context deadline exceeded");
     }
 
-    /** A broken connection or a reset stream is {@link #UNAVAILABLE}, so that watches resume after it. */
+    /**
+     * Converts the status of a call. A broken connection or a reset stream is {@link #UNAVAILABLE}, so that watches
+     * resume after it.
+     */
     static RpcException of(Status status) {
         var cause = status.getCause();
         if (cause != null) return new RpcException(UNAVAILABLE, advice(cause), cause);

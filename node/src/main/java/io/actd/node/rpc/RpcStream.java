@@ -93,7 +93,11 @@ public final class RpcStream<Q, R> implements AutoCloseable {
         if (last) call.halfClose();
     }
 
-    /** The next response; null when the call has succeeded. Throws {@link RpcException} if it failed, or after the timeout. */
+    /**
+     * Waits for the next response, and returns null when the call has succeeded.
+     *
+     * @throws RpcException if the call has failed, the timeout has passed, or the thread is interrupted
+     */
     public @Nullable R next(long timeoutNanos) {
         try {
             while (status == null) {

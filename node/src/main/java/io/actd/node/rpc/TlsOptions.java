@@ -28,6 +28,7 @@ public record TlsOptions(
         @Nullable Path certificate,
         @Nullable Path key,
         boolean skipVerify) {
+    /** Thrown if the private key is not that of the certificate. */
     public static final class KeyMismatchException extends IllegalArgumentException {
         KeyMismatchException(Path key, Path certificate) {
             super(TlsErrors.keyMismatch(key, certificate));
@@ -38,6 +39,7 @@ public record TlsOptions(
      * Reads the files. It uses the JDK's TLS, because BoringSSL supports fewer types of keys.
      *
      * @throws IOException if a file is missing or malformed
+     * @throws KeyMismatchException if the key does not belong to the certificate
      */
     public SslContext context() throws IOException {
         return new DelegatingSslContext(

@@ -85,7 +85,11 @@ record ActorSystemFactory(
         return ActorSystems.create(guardian, SYSTEM_NAME + "-supervisor", bootstrap(settings, host));
     }
 
-    /** @param peers from {@link PeerConfig} */
+    /**
+     * Creates the private actor system of a member.
+     *
+     * @param peers from {@link PeerConfig}
+     */
     <T> ActorSystem<T> create(Behavior<T> guardian, Config peers) {
         return ActorSystems.create(guardian, SYSTEM_NAME, setup(peers));
     }

@@ -22,7 +22,10 @@ record ClientDrain(ActorSystem<?> system, MemberApi member, ApiServer api, List<
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-    /** Completes when all ports are closed. */
+    /**
+     * Drains the ports, ends the endless calls, and gives the others time to finish. Completes when all ports are
+     * closed.
+     */
     CompletionStage<Void> run() {
         long startNanos = System.nanoTime();
         return onAllPorts(ClientPort::drain)
@@ -33,7 +36,10 @@ record ClientDrain(ActorSystem<?> system, MemberApi member, ApiServer api, List<
                 .thenCompose(done -> onAllPorts(port -> port.stop(Duration.ZERO)));
     }
 
-    /** Also waits for writes without a connection, such as the deletion of a lock waiter's key. */
+    /**
+     * Completes when the ports are closed and no proposal is pending, or after a timeout. Also waits for writes without
+     * a connection, such as the deletion of a lock waiter's key.
+     */
     private CompletionStage<Done> awaitCalls(CompletableFuture<Void> portsClosed, long startNanos) {
         var timeout = member.status().hasLeader() ? TIMEOUT : TIMEOUT_WITHOUT_LEADER;
         if ((portsClosed.isDone() && member.pendingProposals() == 0)

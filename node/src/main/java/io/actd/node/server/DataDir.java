@@ -154,7 +154,10 @@ final class DataDir {
                             + ": use the WAL that actdutl created with it, and the disk.json beside that WAL");
     }
 
-    /** For a start without a WAL. A store is created after its WAL, so it shows that this is not the first start. */
+    /**
+     * Fails a start without a WAL if there is a store. A store is created after its WAL, so it shows that this is not
+     * the first start.
+     */
     static void requireNoStore(NodeConfig config) throws StartupException {
         var snapDir = config.dataDir().resolve("member").resolve("snap");
         var stores = snapDir.toFile().list((parent, name) -> name.startsWith("db"));

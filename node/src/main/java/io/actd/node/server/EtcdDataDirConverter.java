@@ -127,7 +127,10 @@ final class EtcdDataDirConverter {
         }
     }
 
-    /** A restore ends the log with a snapshot in term 1 (spec FM-82). The first election starts term 2. */
+    /**
+     * Returns whether no member has run on this WAL since it was restored. A restore ends the log with a snapshot in
+     * term 1 (spec FM-82). The first election starts term 2.
+     */
     private static boolean isUnusedRestore(WalRecovery wal) {
         return wal.hardState().currentTerm() == 1
                 && wal.entries().isEmpty()
@@ -174,7 +177,7 @@ final class EtcdDataDirConverter {
         rename(part, sibling(member, COMPLETE));
     }
 
-    /** Idempotent until its last rename. */
+    /** Renames the converted directories into place. It can be repeated after a crash before its last rename. */
     private void install() throws IOException {
         environment.failpoints().hit("convert-after-original-renamed");
         var newWal = sibling(walDir, COMPLETE);
@@ -189,7 +192,7 @@ final class EtcdDataDirConverter {
                 .log("converted the data directory; etcd's files may be deleted");
     }
 
-    /** Replaces the files kept from an earlier restore. */
+    /** Renames a directory of etcd's to keep it, in place of any that was kept from an earlier restore. */
     private void keepOriginal(Path directory) throws IOException {
         disk.delete(sibling(directory, ORIGINAL));
         rename(directory, sibling(directory, ORIGINAL));

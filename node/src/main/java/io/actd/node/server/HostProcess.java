@@ -14,13 +14,13 @@ public interface HostProcess {
     }
 
     /**
-     * Called when the member has opened its store, before it waits for a leader and opens its client ports.
+     * Tells the host that the member has opened its store, before it waits for a leader and opens its client ports.
      *
      * @param stop shuts the member down gracefully, and blocks until it has stopped
      */
     default void beforeServing(Runnable stop) {}
 
-    /** Called at most once, when the member fails or is removed. Must not block. */
+    /** Tells the host, at most once, that the member has failed or was removed. Must not block. */
     void onExit(NodeExit exit, String reason);
 
     /** Returns the class loader for Pekko; empty for the loader of actd itself. */

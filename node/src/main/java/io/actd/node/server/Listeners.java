@@ -133,12 +133,12 @@ final class Listeners {
         return new NodeStatus(connections, metrics.member().pendingFsyncMillis(), security.certificates());
     }
 
-    /** True from the moment the last client port is open until a shutdown begins. */
+    /** Returns whether all client ports are open, and no shutdown has begun. */
     private boolean isServing() {
         return clientsOpen && status.get().phase() != Phase.STOPPING;
     }
 
-    /** The result of {@code /readyz}, for Pekko Management's {@code /ready}. */
+    /** Returns the result of {@code /readyz}, for Pekko Management's {@code /ready}. */
     CompletionStage<Boolean> isReady() {
         var current = endpoints;
         if (current == null) return CompletableFuture.completedFuture(false);
@@ -255,7 +255,7 @@ final class Listeners {
         return CompletableFuture.allOf(closed.toArray(CompletableFuture[]::new));
     }
 
-    /** Completes when the client ports are closed and their calls have finished. */
+    /** Drains the client ports, and completes when they are closed and their calls have finished. */
     CompletionStage<Done> closeClients(MemberApi member, ApiServer api) {
         return new ClientDrain(system, member, api, clientPorts).run().handle((nothing, failure) -> Done.getInstance());
     }

@@ -124,7 +124,11 @@ public final class Node {
         return clientUrls;
     }
 
-    /** Returns the member. During a restart, this and the next two methods block until it serves again. */
+    /**
+     * Returns the member. During a restart, this and the next two methods block until it serves again.
+     *
+     * @throws java.util.concurrent.CancellationException if the member stops before it serves again
+     */
     public MemberApi member() {
         return supervisor.serving().join().member().api();
     }

@@ -85,7 +85,12 @@ final class NodeInstance {
     private volatile CompletionStage<?> clientsAborted = CompletableFuture.completedFuture(null);
     private Duration leaderless = Duration.ZERO;
 
-    /** @param onClose receives the actions that release this instance, which must run in reverse order, also if this constructor fails */
+    /**
+     * Builds the metrics, the extensions, the peer network and the actor system for one start of the member.
+     *
+     * @param onClose receives the actions that release this instance, which must run in reverse order, also if this
+     *     constructor fails
+     */
     NodeInstance(StartPlan plan, Failpoints failpoints, HostProcess host, Consumer<Runnable> onClose)
             throws StartupException {
         var clock = host.clock();
@@ -164,7 +169,7 @@ final class NodeInstance {
         system.tell(new Start(member));
     }
 
-    /** Runs on the member's thread. */
+    /** Records a report, and passes it on unless the member has exited. Runs on the member's thread. */
     private void onReport(Member.Report report, Consumer<Member.Report> reports) {
         switch (report) {
             case Member.Opening(var member) -> StartupLog.write(config, member, mode instanceof StartMode.Restart);
@@ -216,7 +221,7 @@ final class NodeInstance {
         return Objects.requireNonNull(opened).member();
     }
 
-    /** Returns null until the member has opened its files. */
+    /** Returns the member, or null until it has opened its files. */
     @Nullable
     MemberApi api() {
         return api;

@@ -77,7 +77,11 @@ public final class NodeSupervisor {
     private boolean hasServed;
     private volatile CompletableFuture<NodeInstance> serving = new CompletableFuture<>();
 
-    /** @param beforeServing runs whenever the member has opened its store, before it opens its client ports */
+    /**
+     * Creates a supervisor that starts nothing until {@link #spawn} is called.
+     *
+     * @param beforeServing runs whenever the member has opened its store, before it opens its client ports
+     */
     public NodeSupervisor(NodeConfig config, Failpoints failpoints, HostProcess host, Runnable beforeServing) {
         this.config = config;
         this.failpoints = failpoints;
@@ -187,7 +191,10 @@ public final class NodeSupervisor {
             };
         }
 
-        /** A failure of the first start would only recur. If the log of a running member conflicts, an operator should look first. */
+        /**
+         * Returns whether the member may be loaded from its disk again after this failure. A failure of the first start
+         * would only recur. If the log of a running member conflicts, an operator should look first.
+         */
         private boolean mayReopen(ActorFailedException failed) {
             return hasServed
                     && failed.allowsReopening()
@@ -211,7 +218,10 @@ public final class NodeSupervisor {
             };
         }
 
-        /** A member that has not caught up leaves it to the leader whether it may join again, because its own state may be old. */
+        /**
+         * Ends a removed member, or has it join again if its membership mode allows that. A member that has not caught
+         * up leaves it to the leader whether it may join again, because its own state may be old.
+         */
         private Behavior<Command> onRemoved(MemberRemovedException removed) {
             var autoJoin = config.bootstrap().autoJoin();
             if (autoJoin.isEmpty()) return end(NodeExit.REMOVED, StartupException.because(removed));
@@ -247,7 +257,11 @@ public final class NodeSupervisor {
             return new ReopenException(cause);
         }
 
-        /** @param peerUrls of the members that it knew, which discovery may not find */
+        /**
+         * Stops the member, and returns the exception that restarts it under a new ID.
+         *
+         * @param peerUrls of the members that it knew, which discovery may not find
+         */
         private RejoinException rejoin(String reason, List<String> peerUrls) {
             log.atWarn().addKeyValue("reason", reason).log("rejoining the cluster under a new member ID");
             nextMode = new StartMode.Rejoin(peerUrls);

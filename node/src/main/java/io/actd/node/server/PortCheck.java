@@ -12,6 +12,8 @@ final class PortCheck {
     private PortCheck() {}
 
     /**
+     * Checks that the TCP ports are free, by binding and closing each one.
+     *
      * @param flag the name of the flag that has these URLs
      * @throws StartupException naming the first address that cannot be bound
      */

@@ -53,7 +53,10 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, PeerSe
                 config.security().auth());
     }
 
-    /** If processes join by themselves, whoever is admitted to the peer port can become a member. */
+    /**
+     * Reads the peer secret, and requires either it or peer certificates in a mode with automatic joins. If processes
+     * join by themselves, whoever is admitted to the peer port can become a member.
+     */
     private static PeerSecret peerSecret(NodeConfig config) throws StartupException {
         var file = config.flags().optional("peer-secret-file").map(Path::of);
         var secret = file.isPresent() ? readSecret(file.get()) : PeerSecret.NONE;
@@ -87,14 +90,17 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, PeerSe
         }
     }
 
-    /** The context for peers. Without an {@code https} listen URL it is opened now, to dial peers that have such a URL. */
+    /**
+     * Returns the context for peers. Without an {@code https} listen URL it is opened now, to dial peers that have such
+     * a URL.
+     */
     TlsContext peersOrOpen(NodeConfig config) throws TlsException {
         if (peers.isPresent()) return peers.get();
         var hosts = config.urls().peers().stream().map(Url::host).toList();
         return context(config, "peer", config.security().peers(), hosts);
     }
 
-    /** The certificates that clients and peers depend on. Blocking I/O. */
+    /** Returns the certificates that clients and peers depend on. Blocking I/O. */
     List<CertificateValidity> certificates() {
         var all = new ArrayList<CertificateValidity>();
         clients.ifPresent(tls -> all.addAll(tls.certificates("--")));

@@ -37,7 +37,10 @@ record CertificateNames(List<String> dns, List<String> addresses) {
         return dns.isEmpty() && addresses.isEmpty();
     }
 
-    /** Whether the certificate is valid for that host, a name or an IP address (RFC 6125: a wildcard stands for one label). */
+    /**
+     * Returns whether the certificate is valid for that host, a name or an IP address (RFC 6125: a wildcard stands for
+     * one label).
+     */
     boolean matches(String host) {
         if (InetAddresses.isInetAddress(host)) return addresses.contains(canonical(host));
         var name = host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");

@@ -38,8 +38,9 @@ final class CertificateVerifier extends CaTrustManager {
     }
 
     /**
-     * The JDK searches for a path only if the names show that the chain is out of order. It rejects a chain with another CA of the same
-     * name, such as the root from before a rotation, so that chain is checked again without the unrelated certificates.
+     * Verifies that a chain leads to a trusted CA. The JDK searches for a path only if the names show that the chain is
+     * out of order. It rejects a chain with another CA of the same name, such as the root from before a rotation, so
+     * that chain is checked again without the unrelated certificates.
      */
     private static void checkPath(X509Certificate[] chain, PathCheck trust) throws CertificateException {
         try {
@@ -85,7 +86,7 @@ final class CertificateVerifier extends CaTrustManager {
         }
     }
 
-    /** Spec OP-114. */
+    /** Requires one of the allowed common names or host names, if any are configured (spec OP-114). */
     private void checkNames(X509Certificate certificate) throws CertificateException {
         var commonNames = settings.trust().allowedCommonNames();
         var hostnames = settings.trust().allowedHostnames();

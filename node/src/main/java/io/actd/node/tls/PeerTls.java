@@ -92,7 +92,10 @@ public final class PeerTls implements TlsProvider {
         return engine;
     }
 
-    /** The JDK rejects every certificate for a name such as {@code etcd_1}; {@link #verifyServer} checks those. */
+    /**
+     * Returns whether the JDK can verify a certificate for this host. The JDK rejects every certificate for a name such
+     * as {@code etcd_1}; {@link #verifyServer} checks those.
+     */
     private static boolean isVerifiedByJdk(String host) {
         try {
             return InetAddresses.isInetAddress(host)
@@ -139,7 +142,10 @@ public final class PeerTls implements TlsProvider {
         return names.matches(InetAddresses.toAddrString(address));
     }
 
-    /** A wildcard is compared with the result of a reverse lookup. */
+    /**
+     * Returns whether one of a certificate's DNS names stands for the address. A wildcard is compared with the result
+     * of a reverse lookup.
+     */
     private static boolean resolvesTo(CertificateNames names, InetAddress address) {
         return names.dns().stream()
                 .anyMatch(name -> name.startsWith("*.")
@@ -156,8 +162,8 @@ public final class PeerTls implements TlsProvider {
     }
 
     /**
-     * TLS for Artery: with the secret if that is required, and otherwise with the peer certificates. The peer port has verified the
-     * names in a client's certificate before Artery sees it.
+     * Returns tLS for Artery: with the secret if that is required, and otherwise with the peer certificates. The peer
+     * port has verified the names in a client's certificate before Artery sees it.
      */
     public SSLEngineProvider forArtery() {
         return new SSLEngineProvider() {

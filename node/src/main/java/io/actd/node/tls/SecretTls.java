@@ -45,7 +45,10 @@ final class SecretTls {
         }
     }
 
-    /** The proof is the subject key identifier. Names and dates are not checked. */
+    /**
+     * Creates a self-signed certificate that proves knowledge of the secret. The proof is the subject key identifier.
+     * Names and dates are not checked.
+     */
     private static X509Certificate certificate(KeyPair keys, PeerSecret secret)
             throws GeneralSecurityException, IOException, OperatorCreationException {
         var name = new X500Name("O=actd");

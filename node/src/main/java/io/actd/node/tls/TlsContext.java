@@ -181,8 +181,9 @@ public final class TlsContext {
     }
 
     /**
-     * Netty cannot make BoringSSL ask for every type of client key, and a client reveals its key only after the provider is chosen
-     * (findings/netty-boringssl-asks-for-fewer-client-keys.sh).
+     * Returns whether to use BoringSSL where possible, which by default is only without client certificates. Netty
+     * cannot make BoringSSL ask for every type of client key, and a client reveals its key only after the provider is
+     * chosen (findings/netty-boringssl-asks-for-fewer-client-keys.sh).
      */
     private boolean prefersOpenSsl() {
         return switch (settings.protocol().provider()) {
@@ -193,8 +194,9 @@ public final class TlsContext {
     }
 
     /**
-     * Netty's BoringSSL needs a fraction of the JDK's CPU time for a handshake, but supports fewer keys and cipher
-     * suites. It also refuses an ECDSA certificate whose key usage lacks digitalSignature.
+     * Returns whether BoringSSL is available, and can use these certificates and the configured cipher suites. Netty's
+     * BoringSSL needs a fraction of the JDK's CPU time for a handshake, but supports fewer keys and cipher suites. It
+     * also refuses an ECDSA certificate whose key usage lacks digitalSignature.
      */
     private boolean isSupportedByOpenSsl(KeyMaterial keys, List<X509Certificate> trustedCa) {
         return OpenSsl.isAvailable()
@@ -215,8 +217,8 @@ public final class TlsContext {
     }
 
     /**
-     * Reloads changed files. A new context has no cached sessions, so no session outlives the revocation of its
-     * certificate or the removal of its CA.
+     * Returns the current contexts, after reloading them if a file has changed. A new context has no cached sessions,
+     * so no session outlives the revocation of its certificate or the removal of its CA.
      */
     private Loaded current() {
         var stamp = stamp(watched);
@@ -318,7 +320,7 @@ public final class TlsContext {
         return current().clientPorts().apply(alpn);
     }
 
-    /** The engine for an incoming connection. */
+    /** Returns the engine for an incoming connection. */
     public SSLEngine server() {
         return server(current().serverContext());
     }
@@ -332,7 +334,7 @@ public final class TlsContext {
         return engine;
     }
 
-    /** The engine for a connection to that host, whose certificate must be valid for it. */
+    /** Returns the engine for a connection to that host, whose certificate must be valid for it. */
     public SSLEngine client(String host, int port) {
         var engine = current().clientContext().createSSLEngine(host, port);
         engine.setUseClientMode(true);
@@ -356,7 +358,10 @@ public final class TlsContext {
         return parameters;
     }
 
-    /** Spec OP-116. */
+    /**
+     * Returns whether the certificates of servers are verified, which they are unless they are self-signed (spec
+     * OP-116).
+     */
     boolean verifiesServers() {
         return !settings.selfSigned();
     }

@@ -81,17 +81,17 @@ public final class Tracing implements AutoCloseable {
         return span.isRecording() ? new CallTrace(this, span, context.with(span), start) : null;
     }
 
-    /** As {@link io.actd.actors.api.MemberMetrics#persisted}. */
+    /** Records the time at which the local log became durable up to this index. */
     public void persisted(long index) {
         persisted.record(index, System.nanoTime());
     }
 
-    /** As {@link io.actd.actors.api.MemberMetrics#committed}. */
+    /** Records the time at which this member learned that the log is committed up to this index. */
     public void committed(long index) {
         committed.record(index, System.nanoTime());
     }
 
-    /** As {@link io.actd.actors.api.MemberMetrics#applied(long, long)}. */
+    /** Tells the trace of a request, if it has one, when its entry was persisted, committed and applied. */
     public void applied(long requestId, long index) {
         var call = inFlight.isEmpty() ? null : inFlight.remove(requestId);
         if (call == null) return;
