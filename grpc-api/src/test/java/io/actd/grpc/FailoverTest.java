@@ -14,6 +14,8 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
@@ -130,6 +132,22 @@ class FailoverTest {
             return errorOf(() -> KVGrpc.newBlockingStub(channel).put(PUT)).equals(EtcdError.NO_LEADER.text());
         });
         assertEquals(NO_CONNECTION, errorOf(login));
+    }
+
+    @Test
+    void keepAlivesKeepReturning_areRefusedAfterAPause() throws Exception {
+        var channel = goClient(false);
+        cutOff();
+
+        TestServer.await("later calls overtake the refusal", () -> {
+            var keepAlive = ClientCalls.futureUnaryCall(
+                    channel.newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT),
+                    LeaseKeepAliveRequest.getDefaultInstance());
+            for (int i = 0; i < 5; i++) KVGrpc.newBlockingStub(channel).range(LOCAL_GET);
+            boolean overtaken = !keepAlive.isDone();
+            assertEquals(NO_CONNECTION, errorOf(keepAlive::get));
+            return overtaken;
+        });
     }
 
     @Test

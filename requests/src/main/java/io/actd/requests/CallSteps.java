@@ -118,6 +118,7 @@ final class CallSteps {
             return;
         }
         after(call.processor().delay(Duration.ofNanos(call.pauseNanos)), done -> {
+            call.pauseNanos = 0;
             call.processor().failover.check(call, () -> true);
             if (call.hasEnded()) call.releaseRequest();
             else step.run();

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +53,15 @@ final class Failover {
 
     private static final int MAX_REMEMBERED_CALLS = 4096;
 
-    private record Attempts(long firstNanos, AtomicInteger count) {}
+    /** The attempts of a call are at most this far apart, except those of a read that pauses at several members. */
+    private static final long MAX_INTERVAL_NANOS = 1_000_000_000;
+
+    private record Attempts(long firstNanos, long lastNanos, int count) {
+        Attempts plus(Attempts next, boolean isRead) {
+            boolean sameCall = isRead || next.lastNanos - lastNanos <= MAX_INTERVAL_NANOS;
+            return sameCall ? new Attempts(firstNanos, next.lastNanos, count + 1) : next;
+        }
+    }
 
     private final MemberApi member;
 
@@ -75,7 +82,7 @@ final class Failover {
         this.maxQueuedNanos = 2 * electionTimeout.toNanos();
         this.refused = CacheBuilder.newBuilder()
                 .maximumSize(MAX_REMEMBERED_CALLS)
-                .expireAfterAccess(Duration.ofSeconds(1))
+                .expireAfterAccess(Duration.ofSeconds(5))
                 .ticker(new Ticker() {
                     @Override
                     public long read() {
@@ -92,18 +99,20 @@ final class Failover {
         var obstacle = obstacle(call);
         if (obstacle != null && call.caller().type() == ClientType.ETCD_GO) {
             long deadline = call.caller().deadlineNanos() / DEADLINE_PRECISION_NANOS;
-            var attempts = refused.computeIfAbsent(
+            boolean isRead = !call.isWrite() && !call.observers().isStream();
+            var attempts = refused.merge(
                     Objects.hash(call.caller().connection(), call.operation().request(), deadline),
-                    absent -> new Attempts(call.nanoTime(), new AtomicInteger()));
+                    new Attempts(call.nanoTime(), call.nanoTime(), 1),
+                    (earlier, next) -> earlier.plus(next, isRead));
             long elapsedNanos = call.nanoTime() - attempts.firstNanos();
-            call.keepsReturning = attempts.count().incrementAndGet() > MIN_ATTEMPTS
+            call.keepsReturning = attempts.count() > MIN_ATTEMPTS
                     && elapsedNanos > (call.isLongLived() ? MIN_STREAM_NANOS : MIN_ATTEMPT_NANOS);
             if (call.keepsReturning && !mayStay(call))
-                call.pauseNanos = Math.clamp(call.isWrite() ? 0 : elapsedNanos / 10, MIN_PAUSE_NANOS, MAX_PAUSE_NANOS);
+                call.pauseNanos = Math.clamp(isRead ? elapsedNanos / 10 : 0, MIN_PAUSE_NANOS, MAX_PAUSE_NANOS);
             if (!call.keepsReturning && moves(call, obstacle)) refuse(call, obstacle);
         }
         if (obstacle == null && isTooLate(call) && moves(call, Problem.FAR_BEHIND)) refuse(call, Problem.FAR_BEHIND);
-        if (call.pauseNanos == 0 && !call.hasEnded()) check(call, () -> true);
+        if (!call.hasEnded()) check(call, () -> true);
     }
 
     /** Returns whether a degraded member gets more calls than it can serve, so that this one has queued for long. */
@@ -157,6 +166,7 @@ final class Failover {
 
     /** Ends a call that this member cannot serve, provided that {@code claim} then returns true. */
     void check(Call call, BooleanSupplier claim) {
+        if (call.pauseNanos > 0) return;
         var obstacle = obstacle(call);
         boolean lacksLeader = call.caller().requireLeader() && !member.status().hasLeader() && isElectionOverdue(call);
         boolean ends = lacksLeader || (obstacle != null && (moves(call, obstacle) || isStoreUnusable(obstacle)));
