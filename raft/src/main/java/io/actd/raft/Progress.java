@@ -8,26 +8,57 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *           accepted                       too far behind
- *  PROBE ────────────▶ REPLICATE     PROBE ────────────▶ SNAPSHOT
+ *  Probe ────────────▶ Replicate     Probe ────────────▶ Snapshot
  *        ◀────────────                     ◀────────────
  *     rejected, unreachable               failed, timed out
  * </pre>
  *
- * <p>An acknowledgement at or above the snapshot index moves the peer from SNAPSHOT to REPLICATE. A peer that has only lost its store
- * gets its snapshot in any mode, because the majority may need its log meanwhile.
+ * <p>An acknowledgement at or above the snapshot index moves the peer from Snapshot to Replicate. A peer that has only lost its store
+ * gets its snapshot in any state, because the majority may need its log meanwhile.
  */
 final class Progress {
-    enum Mode {
-        /** The match point is unknown: one message at a time (§5.3). */
-        PROBE,
-        /** The logs match: appends are pipelined, limited by the in-flight window. */
-        REPLICATE,
-        /** The entries that the peer needs are gone: a snapshot is being sent (§7). */
-        SNAPSHOT
-    }
+    sealed interface State {}
 
-    private final InflightWindow window;
-    private Mode mode = Mode.PROBE;
+/**
+ * The match point is unknown, so one message is sent at a time (§5.3).
+ *
+ * @param paused whether the next probe must wait for a response to the last one, or to a heartbeat
+ */
+record Probe(boolean paused, ProbeEntries entries) implements State {}
+
+/** The logs match, so appends are pipelined within the in-flight window. */
+record Replicate() implements State {}
+
+/**
+ * The entries that the peer needs are gone, so it gets a snapshot (§7).
+ *
+ * @param fromIndex the log's start index when the snapshot was requested; the snapshot is at least that new
+ */
+record Snapshot(long fromIndex) implements State {}
+
+/** What is known about the entries of the last probe, which end at {@link #lastSent()}. */
+enum ProbeEntries {
+NONE,
+/** They may still be on their way. */
+SENT,
+/** An empty append has followed them, which the peer rejects if they were lost. */
+FOLLOWED
+}
+
+/** The transfer of a snapshot to the peer. */
+private sealed interface Transfer {}
+
+private record Idle() implements Transfer {}
+
+private record Sending() implements Transfer {}
+
+/** The peer has the snapshot, and has not responded to the request to install it for {@code ticks}. */
+private record Delivered(SnapshotMetadata snapshot, int ticks) implements Transfer {}
+
+private final InflightWindow window;
+private final int electionTicks;
+private State state = new Probe(false, ProbeEntries.NONE);
+private Transfer transfer = new Idle();
 
     /** [volatile] highest index known to be durable on the peer, monotonic (Figure 2). */
     private long matchIndex;
@@ -35,14 +66,10 @@ final class Progress {
     /** [volatile] next entry to send, above {@link #matchIndex} (Figure 2). */
     private long nextIndex;
 
-    /** The last entry sent, which in REPLICATE is just before {@link #nextIndex}. It may no longer be in memory. */
+    /** The last entry sent, which in Replicate is just before {@link #nextIndex}. It may no longer be in memory. */
     private EntryId lastSent = EntryId.ZERO;
 
-    /** PROBE: the entries up to {@link #lastSent} may still be on their way. */
-    private boolean probeHasEntries;
-
-    /** PROBE: an empty append has followed those entries. */
-    private boolean probeRepeated;
+    
 
     /** Entries for this peer are being read from disk. */
     private boolean reading;
@@ -53,22 +80,12 @@ final class Progress {
     /** [volatile] the commit index in the last append message sent. */
     private long sentCommitIndex;
 
-    /** PROBE: a probe is in flight; the next is sent after a response to it or to a heartbeat. */
-    private boolean paused;
-
-    private final int electionTicks;
+    
 
     /** Ticks since the peer's last response (thesis §6.2). A peer that has never responded counts as long silent. */
     private long silentTicks = Integer.MAX_VALUE;
 
-    /** SNAPSHOT: the log's start index when the snapshot was requested. The snapshot is at least that new. */
-    private long snapshotFromIndex;
-
-    /** The snapshot that the peer has received; null while it is still being sent. */
-    private @Nullable SnapshotMetadata delivered;
-
-    private int ticksSinceDelivery;
-    private boolean sendingSnapshot;
+    
 
     /** From the peer's last {@link Message.HeartbeatResponse}; -1 before the first. */
     private long neededSnapshotIndex = -1;
@@ -86,9 +103,7 @@ final class Progress {
         window.resize(maxBytes);
     }
 
-    Mode mode() {
-        return mode;
-    }
+    State state() { return state; }
 
     long matchIndex() {
         return matchIndex;
@@ -100,10 +115,9 @@ final class Progress {
 
     @Nullable
     SnapshotMetadata delivered() {
-        return delivered;
-    }
+        return transfer instanceof Delivered delivered ? delivered.snapshot() : null; }
 
-    /** True if the peer has responded within the election timeout. */
+    /** Returns true if the peer has responded within the election timeout. */
     boolean recentlyActive() {
         return silentTicks < electionTicks;
     }
@@ -121,20 +135,20 @@ final class Progress {
         retainedInWal &= !isInactive();
     }
 
-    /** True if entries may be sent now. */
+    /** Returns true if entries may be sent now. */
     boolean maySend() {
-        return switch (mode) {
-            case PROBE -> !paused;
-            case REPLICATE -> !window.isFull();
-            case SNAPSHOT -> false;
-        };
+        return switch (state) {
+case Probe probe -> !probe.paused();
+case Replicate() -> !window.isFull();
+case Snapshot snapshot -> false;
+};
     }
 
     long sentCommitIndex() {
         return sentCommitIndex;
     }
 
-    /** The last entry sent while {@link #mode} is REPLICATE. */
+    /** Returns the last entry sent. */
     EntryId lastSent() {
         return lastSent;
     }
@@ -142,15 +156,13 @@ final class Progress {
     /** Records that an append with these entries, possibly none, was sent. */
     void onSent(List<Entry> entries, long commitIndex) {
         sentCommitIndex = commitIndex;
-        paused = mode == Mode.PROBE;
-        probeRepeated = probeHasEntries;
+        if (probeHasEntries()) { state = new Probe(true, ProbeEntries.FOLLOWED); } else if (state instanceof Probe) {
+state = new Probe(true, entries.isEmpty() ? ProbeEntries.NONE : ProbeEntries.SENT); }
         if (entries.isEmpty()) {
             return;
         }
         lastSent = entries.getLast().id();
-        if (mode == Mode.PROBE) {
-            probeHasEntries = true;
-        } else {
+        if (state instanceof Replicate) {
             nextIndex = lastSent.index() + 1;
         }
         long bytes = 0;
@@ -160,23 +172,20 @@ final class Progress {
         window.add(lastSent.index(), bytes);
     }
 
-    /** True if the next probe must be an empty append after {@link #lastSent}, which the peer rejects if the entries were lost. */
+    /** Returns true if the next probe must be an empty append after {@link #lastSent}, which the peer rejects if the entries were lost. */
     boolean probeHasEntries() {
-        return probeHasEntries;
+        return state instanceof Probe probe && probe.entries() != ProbeEntries.NONE;
     }
 
     /** Records that the messages in flight may have been lost. */
     void onUnreachable() {
-        if (mode == Mode.REPLICATE) {
-            becomeProbe();
-        }
-        forgetInflight();
-    }
+        switch (state) {
+case Probe probe -> restartProbe(probe.paused());
+case Replicate() -> becomeProbe(false);
+case Snapshot snapshot -> {}
+} }
 
-    private void forgetInflight() {
-        probeHasEntries = false;
-        window.clear();
-    }
+private void restartProbe(boolean paused) { state = new Probe(paused, ProbeEntries.NONE); window.clear(); }
 
     /** Returns false if a disk read for this peer is already in progress. */
     boolean beginReading() {
@@ -190,14 +199,13 @@ final class Progress {
         retainedInWal = found;
     }
 
-    /** True unless the entries that the peer needs are known to be in the WAL, or in memory, which has those after {@code logStartIndex}. */
+    /** Returns true unless the entries that the peer needs are known to be in the WAL, or in memory, which has those after {@code logStartIndex}. */
     boolean mayNeedSnapshot(long logStartIndex) {
-        return mode == Mode.SNAPSHOT || (matchIndex < logStartIndex && !retainedInWal);
+        return state instanceof Snapshot || (matchIndex < logStartIndex && !retainedInWal);
     }
 
     /** Allows more appends after the peer has responded to a heartbeat. The last probe may have been lost. */
-    void resume() {
-        paused = false;
+    void resume() { if (state instanceof Probe probe) state = new Probe(false, probe.entries());
         window.onHeartbeatResponse();
     }
 
@@ -211,11 +219,12 @@ final class Progress {
         matchIndex = Math.max(matchIndex, index);
         nextIndex = Math.max(nextIndex, matchIndex + 1);
         if (matchIndex + 1 >= firstIndex) catchingUp = false;
-        switch (mode) {
-            case PROBE -> becomeReplicate();
-            case REPLICATE -> window.acknowledge(index);
-            case SNAPSHOT -> {
-                ticksSinceDelivery = 0; // the peer is still loading the snapshot
+        switch (state) {
+case Probe probe -> becomeReplicate();
+case Replicate() -> window.acknowledge(index);
+case Snapshot snapshot -> {
+var delivered = delivered();
+if (delivered != null) transfer = new Delivered(delivered, 0); // the peer is still loading it
                 if (matchIndex + 1 >= firstIndex || (delivered != null && matchIndex >= delivered.index())) {
                     becomeReplicate();
                 }
@@ -224,11 +233,9 @@ final class Progress {
     }
 
     private void becomeReplicate() {
-        mode = Mode.REPLICATE;
-        if (!hasLostStore()) delivered = null;
+        forgetNeedlessDelivery();
         // If the entries of the probe were lost, the peer rejects the next append.
-        nextIndex = Math.max(matchIndex, probeHasEntries ? lastSent.index() : 0) + 1;
-        probeHasEntries = false;
+        nextIndex = Math.max(matchIndex, probeHasEntries() ? lastSent.index() : 0) + 1; state = new Replicate();
         window.acknowledge(matchIndex);
     }
 
@@ -240,107 +247,73 @@ final class Progress {
      * @return false if the rejection is stale
      */
     boolean onRejected(long rejectedIndex, long maxMatchIndex) {
-        switch (mode) {
-            case PROBE -> {
-                boolean wasLost = probeHasEntries && probeRepeated && rejectedIndex == lastSent.index();
-                if (nextIndex - 1 != rejectedIndex && !wasLost) {
-                    return false;
-                }
-                nextIndex = Math.max(Math.min(wasLost ? nextIndex : rejectedIndex, maxMatchIndex + 1), matchIndex + 1);
-                paused = false;
-                forgetInflight();
-                return true;
-            }
-            case REPLICATE -> {
-                if (rejectedIndex <= matchIndex) {
-                    return false;
-                }
-                becomeProbe();
-                return true;
-            }
-            case SNAPSHOT -> {
-                return false;
-            }
-        }
-        throw new AssertionError(mode);
-    }
+        if (state instanceof Replicate && rejectedIndex > matchIndex) { becomeProbe(false); return true; }
+if (!(state instanceof Probe probe)) return false;
+boolean wasLost = probe.entries() == ProbeEntries.FOLLOWED && rejectedIndex == lastSent.index();
+if (nextIndex - 1 != rejectedIndex && !wasLost) return false;
+nextIndex = Math.max(Math.min(wasLost ? nextIndex : rejectedIndex, maxMatchIndex + 1), matchIndex + 1);
+restartProbe(false);
+return true;
+}
 
-    /** Goes back to the last index known to match, because messages may have been lost. */
-    void becomeProbe() {
-        mode = Mode.PROBE;
-        if (!hasLostStore()) delivered = null;
-        paused = false;
-        forgetInflight();
-        nextIndex = matchIndex + 1;
-    }
+/** Goes back to the last index known to match, because messages may have been lost. */
+private void becomeProbe(boolean paused) { forgetNeedlessDelivery(); restartProbe(paused); nextIndex = matchIndex + 1; }
 
-    /** Like {@link #becomeProbe()}, but waits for a heartbeat response before probing. */
-    void becomePausedProbe() {
-        becomeProbe();
-        paused = true;
-    }
+/** Goes back to the last index known to match, and waits for a heartbeat response before probing. */
+void becomePausedProbe() { becomeProbe(true); }
 
-    void becomeSnapshot(long logStartIndex) {
-        mode = Mode.SNAPSHOT;
-        snapshotFromIndex = logStartIndex;
-        forgetInflight();
-    }
+private void forgetNeedlessDelivery() { if (transfer instanceof Delivered && !hasLostStore()) transfer = new Idle(); }
 
-    void onSnapshotStarted() {
-        sendingSnapshot = true;
-        delivered = null;
-    }
+void becomeSnapshot(long logStartIndex) { state = new Snapshot(logStartIndex); window.clear(); }
+
+void onSnapshotStarted() { transfer = new Sending(); }
 
     /** Records that no snapshot is on its way any more. If the peer needs one, another is sent after its next heartbeat response. */
     void endSnapshot() {
-        sendingSnapshot = false;
-        delivered = null;
-        if (mode == Mode.SNAPSHOT) becomePausedProbe();
+        transfer = new Idle();
+        if (state instanceof Snapshot) becomePausedProbe();
     }
 
     void onSnapshotNeeded(long index) {
         neededSnapshotIndex = index;
-        if (mode != Mode.SNAPSHOT && delivered != null && (index == 0 || index > delivered.index())) endSnapshot();
+        var delivered = delivered();
+if (state instanceof Snapshot || delivered == null) return;
+if (index == 0 || index > delivered.index()) endSnapshot();
     }
 
     boolean hasLostStore() {
         return neededSnapshotIndex > 0;
     }
 
-    /** True if the peer is active, and has reported that it has its store. */
+    /** Returns true if the peer is active, and has reported that it has its store. */
     boolean canLead() {
-        return neededSnapshotIndex == 0 && mode != Mode.SNAPSHOT && !isInactive();
+        return neededSnapshotIndex == 0 && !(state instanceof Snapshot) && !isInactive();
     }
 
-    /** True if a snapshot at this index would replace the peer's lost store, and none is on its way. */
+    /** Returns true if a snapshot at this index would replace the peer's lost store, and none is on its way. */
     boolean needsSnapshotAt(long index) {
-        return hasLostStore() && index >= neededSnapshotIndex && !sendingSnapshot && delivered == null;
+        return hasLostStore() && index >= neededSnapshotIndex && transfer instanceof Idle;
     }
 
     boolean isReceivingSnapshot() {
-        return mode == Mode.SNAPSHOT || (hasLostStore() && sendingSnapshot);
+        return state instanceof Snapshot || (hasLostStore() && transfer instanceof Sending);
     }
 
     /**
-     * The peer still needs the entries after this index; {@link Long#MAX_VALUE} if it is inactive. A peer that is catching up
+     * Returns the index after which the peer still needs the entries; {@link Long#MAX_VALUE} if it is inactive. A peer that is catching up
      * after a snapshot may be inactive, because it would otherwise need a second one.
      */
     long retainAfterIndex() {
-        if (mode == Mode.SNAPSHOT) {
-            return snapshotFromIndex;
-        }
+        if (state instanceof Snapshot(long fromIndex)) return fromIndex;
         return !isInactive() || catchingUp ? matchIndex : Long.MAX_VALUE;
     }
 
-    void delivered(SnapshotMetadata snapshot) {
-        delivered = snapshot;
-        sendingSnapshot = false;
-        catchingUp = true;
-        ticksSinceDelivery = 0;
-    }
+    void onDelivered(SnapshotMetadata snapshot) { transfer = new Delivered(snapshot, 0); catchingUp = true; }
 
     /** Advances one tick. Returns true if a delivered snapshot has been unacknowledged for {@code timeoutTicks}. */
     boolean tickInstallTimeout(int timeoutTicks) {
-        return delivered != null && ++ticksSinceDelivery >= timeoutTicks;
+        if (!(transfer instanceof Delivered(var snapshot, int ticks))) return false;
+transfer = new Delivered(snapshot, ticks + 1);
+return ticks + 1 >= timeoutTicks;
     }
 }

@@ -66,7 +66,7 @@ final class Replication {
     void onMembershipChanged() {
         peers.keySet().removeIf(peer -> !state.membership().contains(peer));
         trackNewPeers().forEach(Progress::markActive);
-        peers.forEach((peer, progress) -> send(peer, progress, progress.mode() == Progress.Mode.PROBE));
+        peers.forEach((peer, progress) -> send(peer, progress, progress.state() instanceof Progress.Probe));
     }
 
     // ---- sending
@@ -133,7 +133,7 @@ final class Replication {
             return;
         }
         progress.endReading(!read.entries().isEmpty());
-        if (progress.mode() == Progress.Mode.SNAPSHOT) {
+        if (progress.state() instanceof Progress.Snapshot) {
             return;
         }
         boolean inMemory = state.log().hasTermAt(progress.nextIndex() - 1);
@@ -147,7 +147,7 @@ final class Replication {
                 && !progress.probeHasEntries()) {
             send(read.peer(), progress, read.previous(), read.entries());
         }
-        send(read.peer(), progress, progress.mode() == Progress.Mode.PROBE);
+        send(read.peer(), progress, progress.state() instanceof Progress.Probe);
     }
 
     /**
@@ -241,11 +241,11 @@ final class Replication {
         } else if (progress.needsSnapshotAt(state.storedIndex()) && maySendSnapshot(peer)) {
             startSnapshot(peer, progress);
         }
-        if (progress.mode() == Progress.Mode.REPLICATE && !progress.maySend()) {
+        if (progress.state() instanceof Progress.Replicate && !progress.maySend()) {
             // The window is full. If its messages were lost, the peer reveals that by rejecting an empty append that
             // follows them.
             send(peer, progress, progress.lastSent(), List.of());
-        } else if (progress.mode() == Progress.Mode.PROBE
+        } else if (progress.state() instanceof Progress.Probe
                 || progress.matchIndex() < state.log().lastIndex()) {
             send(peer, progress, true);
         }
@@ -303,7 +303,7 @@ final class Replication {
             return;
         }
         if (sent.delivered() && progress.isReceivingSnapshot()) {
-            progress.delivered(sent.snapshot());
+            progress.onDelivered(sent.snapshot());
             sendInstall(sent.peer(), sent.snapshot());
         } else {
             progress.endSnapshot();
