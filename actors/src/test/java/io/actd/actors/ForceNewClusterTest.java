@@ -3,7 +3,7 @@ package io.actd.actors;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;

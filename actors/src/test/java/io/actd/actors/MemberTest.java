@@ -21,7 +21,7 @@ import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.actors.supervision.ActorFailedException;
 import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;

@@ -1,11 +1,11 @@
 package io.actd.statemachine;
 
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;

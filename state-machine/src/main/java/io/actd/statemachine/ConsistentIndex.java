@@ -2,8 +2,8 @@ package io.actd.statemachine;
 
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.raft.EntryId;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.cluster.ClusterTable;

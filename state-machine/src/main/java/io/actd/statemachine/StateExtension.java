@@ -1,6 +1,6 @@
 package io.actd.statemachine;
 
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.revision.WriteListener;
 import io.actd.protocol.api.InternalRaftRequest;

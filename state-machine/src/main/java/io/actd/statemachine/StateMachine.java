@@ -4,10 +4,9 @@ import com.google.common.collect.Iterables;
 import com.google.common.io.Closer;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.actd.persistence.backend.BackendClosedException;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.DamagedRecordException;
-import io.actd.persistence.backend.EmptyBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.MvccStore;
@@ -138,7 +137,7 @@ public final class StateMachine implements AutoCloseable {
             Options options,
             ResponseHeaders headers) {
         var state =
-                open(new BufferedBackend(new EmptyBackend(), environment.failpoints()), environment, options, headers);
+                open(BufferedBackend.inMemory(), environment, options, headers);
         state.current.consistentIndex.advanceTo(snapshot.index(), snapshot.term());
         state.members().assume(snapshot.membership());
         state.store().damage().markCorrupt(reason);

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.actd.persistence.backend.BackendClosedException;
-import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.backend.buffer.BufferedBackend;
+import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;

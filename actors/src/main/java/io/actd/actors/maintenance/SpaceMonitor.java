@@ -6,7 +6,7 @@ import io.actd.actors.health.Measurement;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.snapshot.SnapshotRoom;
-import io.actd.persistence.backend.LevelDbBackend;
+import io.actd.persistence.backend.engine.LevelDbBackend;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.DiskSpace;
 import io.actd.persistence.environment.MemoryBudgets.Budget;

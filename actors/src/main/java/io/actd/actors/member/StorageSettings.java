@@ -1,6 +1,6 @@
 package io.actd.actors.member;
 
-import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.persistence.wal.WalOptions;
 import io.actd.statemachine.snapshot.SnapshotEncoder;
 

@@ -6,7 +6,7 @@ import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.ProgressReporter;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.peer.PeerProto;

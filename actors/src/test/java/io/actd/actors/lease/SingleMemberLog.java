@@ -12,7 +12,7 @@ import io.actd.actors.api.TransferReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.watch.WatchHub;
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;

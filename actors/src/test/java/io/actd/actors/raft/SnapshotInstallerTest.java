@@ -10,7 +10,7 @@ import io.actd.actors.applier.Applier;
 import io.actd.actors.applier.ReceivedSnapshot;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.wal.WalWriter;
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;

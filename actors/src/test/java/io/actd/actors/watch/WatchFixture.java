@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import com.google.protobuf.ByteString;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.supervision.Supervision;
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;

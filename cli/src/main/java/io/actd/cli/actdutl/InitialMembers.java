@@ -5,8 +5,7 @@ import io.actd.extensions.BadValueException;
 import io.actd.extensions.Url;
 import io.actd.node.config.InitialCluster;
 import io.actd.node.flag.ConfigException;
-import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.backend.EmptyBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
@@ -61,7 +60,7 @@ record InitialMembers(long self, long clusterId, List<Member> members) {
     /** A store that holds only these members, as if the log of the new cluster had added them. */
     BufferedBackend store() {
         var environment = DataDirBuilder.ENVIRONMENT;
-        var buffer = new BufferedBackend(new EmptyBackend(), environment.failpoints());
+        var buffer = BufferedBackend.inMemory();
         var state = StateMachine.open(
                 buffer, environment, StateMachine.Options.DEFAULTS, revision -> ResponseHeader.getDefaultInstance());
         long index = 0;

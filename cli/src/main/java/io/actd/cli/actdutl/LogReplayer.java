@@ -8,7 +8,7 @@ import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
 import io.actd.extensions.backup.AppliedLog;
 import io.actd.node.extension.Extensions;
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.ResponseHeader;

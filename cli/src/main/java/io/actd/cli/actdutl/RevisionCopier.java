@@ -10,7 +10,7 @@ import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.persistence.backend.RecordCodec;
-import io.actd.persistence.backend.SplitBackend;
+import io.actd.persistence.backend.split.SplitBackend;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.persistence.mvcc.checkpoint.IndexCheckpoint;
 import io.actd.persistence.mvcc.revision.KeyChange;

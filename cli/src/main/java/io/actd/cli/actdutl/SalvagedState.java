@@ -6,7 +6,7 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.actd.cli.common.ProgressBar;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.mvcc.index.KeySlice;
 import io.actd.protocol.api.Compare;

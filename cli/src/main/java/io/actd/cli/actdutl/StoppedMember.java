@@ -3,7 +3,7 @@ package io.actd.cli.actdutl;
 import com.google.common.io.Closer;
 import io.actd.cli.common.CommandException;
 import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalRecovery;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.cli.common.CommandRunner;
 import io.actd.node.extension.Extensions;
-import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
+import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.wal.Wal;

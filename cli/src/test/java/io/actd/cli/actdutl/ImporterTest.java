@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.node.extension.Extensions;
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.statemachine.StateMachine;

@@ -2,8 +2,8 @@ package io.actd.extensions.managed;
 
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.cluster.StatusExchange;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.extension.ClusterStatusResponse;

@@ -1,8 +1,8 @@
 package io.actd.extensions.quota;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.index.KeyRange;

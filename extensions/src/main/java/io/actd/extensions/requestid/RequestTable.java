@@ -1,6 +1,6 @@
 package io.actd.extensions.requestid;
 
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.raft.invariant.Invariant;

@@ -6,7 +6,7 @@ import static io.actd.statemachine.StateMachineFixture.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.EtcdError;

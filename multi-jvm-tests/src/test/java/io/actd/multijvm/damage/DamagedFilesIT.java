@@ -13,7 +13,7 @@ import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.persistence.backend.StorageEngine;
+import io.actd.persistence.backend.engine.StorageEngine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

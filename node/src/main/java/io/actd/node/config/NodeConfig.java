@@ -12,7 +12,7 @@ import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.UsageException;
-import io.actd.persistence.backend.StorageEngine;
+import io.actd.persistence.backend.engine.StorageEngine;
 import io.actd.protocol.api.Member;
 import io.actd.requests.AuthConfig;
 import java.nio.file.Path;

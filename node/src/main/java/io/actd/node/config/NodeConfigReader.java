@@ -14,7 +14,7 @@ import io.actd.node.config.NodeConfig.Urls;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FeatureGate;
 import io.actd.node.flag.FlagValues;
-import io.actd.persistence.backend.StorageEngine;
+import io.actd.persistence.backend.engine.StorageEngine;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.wal.Wal;
 import io.actd.protocol.GoDuration;

@@ -22,7 +22,7 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.log.LogLevels;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.node.tls.PeerTls;
-import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;

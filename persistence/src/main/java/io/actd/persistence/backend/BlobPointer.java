@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The location and the CRC-32C of a value in a blob file. The database stores it in place of the value, and protects it with its own checksum. */
-record BlobPointer(long file, int offset, int length, int crc) {
+public record BlobPointer(long file, int offset, int length, int crc) {
     /** The numbers of files start at 1. */
     static final long NO_FILE = 0;
 
@@ -14,18 +14,18 @@ record BlobPointer(long file, int offset, int length, int crc) {
     private static final int BYTES = 1 + Long.BYTES + 3 * Integer.BYTES;
 
     /** Returns whether these bytes, if the database stored them, would be read as a pointer. */
-    static boolean matches(byte[] stored) {
+    public static boolean matches(byte[] stored) {
         return stored.length == BYTES && stored[0] == TAG;
     }
 
     /** Returns null if the database has the value itself. */
-    static @Nullable BlobPointer decode(byte[] stored) {
+    public static @Nullable BlobPointer decode(byte[] stored) {
         if (!matches(stored)) return null;
         var in = ByteBuffer.wrap(stored).position(1);
         return new BlobPointer(in.getLong(), in.getInt(), in.getInt(), in.getInt());
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         return ByteBuffer.allocate(BYTES)
                 .put(TAG)
                 .putLong(file)
@@ -36,11 +36,11 @@ record BlobPointer(long file, int offset, int length, int crc) {
     }
 
     /** Describes a value that is in the database itself. */
-    static BlobPointer inline(byte[] value) {
+    public static BlobPointer inline(byte[] value) {
         return new BlobPointer(NO_FILE, 0, value.length, Checksum.of(value));
     }
 
-    boolean isInline() {
+    public boolean isInline() {
         return file == NO_FILE;
     }
 }

@@ -48,7 +48,7 @@ public final class Checksum {
     }
 
     /** Returns the CRC-32C of the remaining bytes, and leaves the position. */
-    static int of(ByteBuffer bytes) {
+    public static int of(ByteBuffer bytes) {
         var crc = new CRC32C();
         crc.update(bytes.duplicate());
         return (int) crc.getValue();
@@ -97,7 +97,7 @@ public final class Checksum {
         return digest(value.length, of(value));
     }
 
-    static long digest(int length, int crc) {
+    public static long digest(int length, int crc) {
         return ((long) length << Integer.SIZE) | Integer.toUnsignedLong(crc);
     }
 }

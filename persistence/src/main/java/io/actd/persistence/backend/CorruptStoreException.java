@@ -13,7 +13,7 @@ public class CorruptStoreException extends UncheckedIOException {
         super(reason, new IOException(reason));
     }
 
-    CorruptStoreException(Path path, String detail) {
+    public CorruptStoreException(Path path, String detail) {
         this(path + " is corrupt: " + detail);
     }
 }

@@ -12,7 +12,7 @@ public final class DamagedRecordException extends CorruptStoreException {
     private boolean lost;
 
     /** @param value what the file has instead of the value with this CRC-32C; empty if it cannot be read */
-    DamagedRecordException(Path file, String detail, byte[] value, int crc) {
+    public DamagedRecordException(Path file, String detail, byte[] value, int crc) {
         super(file, detail);
         this.value = value;
         this.crc = crc;
@@ -23,7 +23,7 @@ public final class DamagedRecordException extends CorruptStoreException {
         return lost;
     }
 
-    void markLost() {
+    public void markLost() {
         lost = true;
     }
 

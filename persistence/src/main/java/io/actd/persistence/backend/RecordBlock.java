@@ -23,7 +23,7 @@ public final class RecordBlock {
      *
      * The gap is the number of bytes between the previous value in the file and this one.
      */
-    static final int MAX_RECORDS = 64;
+    public static final int MAX_RECORDS = 64;
 
     private static final int HAS_SHAPE = 1;
     private static final int IS_INLINE = 2;
@@ -35,15 +35,15 @@ public final class RecordBlock {
     /** This object, the headers of its arrays, its checksum, and its entry in a tree. */
     private static final int OVERHEAD_BYTES = 160;
 
-    final byte[] firstKey;
-    final byte[] lastKey;
+    private final byte[] firstKey;
+    private final byte[] lastKey;
     private final byte[] packed;
     private final int size;
     /** Computed on first use, because most blocks are replaced before anything is hashed. */
     private volatile @Nullable Checksum checksum;
 
     /** @param records at least one, in ascending order */
-    RecordBlock(List<Map.Entry<byte[], BlobPointer>> records) {
+    public RecordBlock(List<Map.Entry<byte[], BlobPointer>> records) {
         this.firstKey = records.getFirst().getKey();
         this.lastKey = records.getLast().getKey();
         this.size = records.size();
@@ -56,7 +56,7 @@ public final class RecordBlock {
     }
 
     /** Describes the first records of a cursor by reading them, and closes it. Returns null if it has none. */
-    static @Nullable RecordBlock read(Backend.Cursor cursor) {
+    public static @Nullable RecordBlock read(Backend.Cursor cursor) {
         try (cursor) {
             var records = new ArrayList<Map.Entry<byte[], BlobPointer>>();
             for (long bytes = 0; records.size() < MAX_RECORDS && bytes < MAX_READ_BYTES && cursor.next(); ) {
@@ -99,13 +99,12 @@ public final class RecordBlock {
         return new Cursor(ByteBuffer.wrap(packed), firstKey.clone());
     }
 
-    long heapBytes() {
+    public long heapBytes() {
         return (long) OVERHEAD_BYTES + firstKey.length + lastKey.length + packed.length;
     }
 
     /** Returns null if this block has no such record. */
-    @Nullable
-    BlobPointer find(byte[] key) {
+    public @Nullable BlobPointer find(byte[] key) {
         // Each read of a value comes here, so the bytes that have not changed since the previous key are not compared
         // again.
         int shared = 0;
@@ -120,15 +119,14 @@ public final class RecordBlock {
         return null;
     }
 
-    List<Map.Entry<byte[], BlobPointer>> records() {
+    public List<Map.Entry<byte[], BlobPointer>> records() {
         var all = new ArrayList<Map.Entry<byte[], BlobPointer>>(size);
         for (var records = cursor(); records.next(); ) all.add(Map.entry(records.key.clone(), records.pointer()));
         return all;
     }
 
     /** Returns the records with {@code from <= key < to}, or null if there are none. */
-    @Nullable
-    RecordBlock slice(byte[] from, byte[] to) {
+    public @Nullable RecordBlock slice(byte[] from, byte[] to) {
         if (Arrays.compareUnsigned(from, firstKey) <= 0 && Arrays.compareUnsigned(lastKey, to) < 0) return this;
         var records = records();
         records.removeIf(record ->
@@ -224,7 +222,7 @@ public final class RecordBlock {
             target.append(crc, valueBytes);
         }
 
-        BlobPointer pointer() {
+        public BlobPointer pointer() {
             return inline
                     ? new BlobPointer(BlobPointer.NO_FILE, 0, valueBytes, crc)
                     : new BlobPointer(file, (int) (endOffset - valueBytes), valueBytes, crc);

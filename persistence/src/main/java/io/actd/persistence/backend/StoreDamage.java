@@ -90,7 +90,7 @@ public final class StoreDamage {
     }
 
     /** Adds records, given by their keys and pointers. */
-    synchronized void add(List<Map.Entry<byte[], BlobPointer>> found, String reason, long nowNanos) {
+    public synchronized void add(List<Map.Entry<byte[], BlobPointer>> found, String reason, long nowNanos) {
         while (records.size() + found.size() > MAX_RECORDS) remove(records.firstKey());
         for (var each : found)
             records.computeIfAbsent(
@@ -99,14 +99,13 @@ public final class StoreDamage {
     }
 
     /** Forgets a record that is intact again or was deleted, and wakes the reads that wait for it. */
-    synchronized void remove(byte[] key) {
+    public synchronized void remove(byte[] key) {
         var removed = records.remove(key);
         if (removed != null) removed.settled.countDown();
     }
 
     /** Blocks until the record is repaired or lost, or its timeout has passed. Returns it if it is still damaged, and otherwise null. */
-    @Nullable
-    DamagedRecord awaitRepair(byte[] key, Clock clock) {
+    public @Nullable DamagedRecord awaitRepair(byte[] key, Clock clock) {
         var record = find(key);
         if (record != null && listener != null)
             clock.await(record.settled, REPAIR_TIMEOUT.minusNanos(clock.nanoTime() - record.foundNanos));

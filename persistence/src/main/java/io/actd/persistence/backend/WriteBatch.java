@@ -33,7 +33,7 @@ public final class WriteBatch {
     }
 
     /** Returns the total length of the keys and values. */
-    long bytes() {
+    public long bytes() {
         long bytes = 0;
         for (var record : mutations) bytes += record.key.length + (record.value == null ? 0L : record.value.length);
         return bytes;

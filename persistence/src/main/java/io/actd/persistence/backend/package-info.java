@@ -1,4 +1,7 @@
-/** The storage under the MVCC store: buckets of sorted records on LevelDB or RocksDB, behind a write buffer. */
+/**
+ * The storage under the MVCC store: {@code Backend}, with its buckets of sorted records, their checksums and their damage.
+ * The packages below this one implement it.
+ */
 @NullMarked
 package io.actd.persistence.backend;
 

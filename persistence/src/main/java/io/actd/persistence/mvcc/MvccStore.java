@@ -1,8 +1,8 @@
 package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.StoreDamage;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.checkpoint.IndexCheckpoint;

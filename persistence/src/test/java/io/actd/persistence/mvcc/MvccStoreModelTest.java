@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.BackendFactory;
-import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.blob.BlobBackend;
+import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;

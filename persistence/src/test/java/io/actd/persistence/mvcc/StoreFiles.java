@@ -1,8 +1,8 @@
 package io.actd.persistence.mvcc;
 
 import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.BlobBackend;
-import io.actd.persistence.backend.SplitBackend;
+import io.actd.persistence.backend.blob.BlobBackend;
+import io.actd.persistence.backend.split.SplitBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;

@@ -1,8 +1,8 @@
 package io.actd.statemachine.alarm;
 
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;

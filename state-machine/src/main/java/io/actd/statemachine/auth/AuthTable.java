@@ -2,8 +2,8 @@ package io.actd.statemachine.auth;
 
 import com.google.protobuf.Message;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.auth.Role;
 import io.actd.protocol.auth.User;

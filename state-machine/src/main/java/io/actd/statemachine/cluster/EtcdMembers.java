@@ -3,10 +3,8 @@ package io.actd.statemachine.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.backend.EmptyBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.bbolt.BoltFile;
-import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.ServerVersion;
@@ -42,12 +40,12 @@ public final class EtcdMembers {
 
     /** Returns the state before the first entry, which has no members. */
     public static EtcdMembers empty() {
-        return new EtcdMembers(newBuffer());
+        return new EtcdMembers(BufferedBackend.inMemory());
     }
 
     /** Returns the members that a bbolt file has in its buckets {@code members} and {@code members_removed}. */
     public static EtcdMembers of(BoltFile file) throws IOException {
-        var records = newBuffer();
+        var records = BufferedBackend.inMemory();
         file.read("members", (key, value) -> records.put(Bucket.MEMBERS, key, value));
         file.read("members_removed", (key, value) -> records.put(Bucket.MEMBERS_REMOVED, key, value));
         file.read("meta", (key, value) -> {
@@ -86,9 +84,6 @@ public final class EtcdMembers {
         return result;
     }
 
-    private static BufferedBackend newBuffer() {
-        return new BufferedBackend(new EmptyBackend(), new Failpoints());
-    }
 
     /**
      * Applies a conf change or the attributes of a member, and ignores other entries.

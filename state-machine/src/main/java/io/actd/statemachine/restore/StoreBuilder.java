@@ -1,11 +1,11 @@
 package io.actd.statemachine.restore;
 
 import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.backend.StorageEngine;
 import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.backend.buffer.BufferedBackend;
+import io.actd.persistence.backend.engine.StorageEngine;
+import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.mvcc.revision.RevisionRecords;

@@ -1,8 +1,8 @@
 package io.actd.statemachine.snapshot;
 
 import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.CorruptStoreException;
+import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.wal.WalRecovery;
 import io.actd.raft.LogRollbackException;

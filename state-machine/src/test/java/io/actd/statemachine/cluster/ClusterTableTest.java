@@ -2,7 +2,7 @@ package io.actd.statemachine.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.ServerVersion;

@@ -1,7 +1,7 @@
 package io.actd.statemachine.snapshot;
 
 import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.testkit.MemoryBackend;
 import java.io.IOException;

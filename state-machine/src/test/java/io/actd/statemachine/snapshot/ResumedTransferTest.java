@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;

@@ -1,6 +1,6 @@
 package io.actd.persistence.mvcc.checkpoint;
 
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.index.KeyIndex;
 import io.actd.persistence.mvcc.revision.RevisionRecords;

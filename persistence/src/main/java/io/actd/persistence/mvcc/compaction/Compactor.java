@@ -1,7 +1,7 @@
 package io.actd.persistence.mvcc.compaction;
 
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.checkpoint.IndexCheckpoint;
 import io.actd.persistence.mvcc.checkpoint.LoadedStore;

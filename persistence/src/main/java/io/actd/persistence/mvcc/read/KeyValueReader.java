@@ -1,10 +1,10 @@
 package io.actd.persistence.mvcc.read;
 
 import com.google.protobuf.WireFormat;
-import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.Varints;
+import io.actd.persistence.backend.blob.BlobBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.revision.KeyValueDecoder;
 import io.actd.persistence.mvcc.revision.RevisionKeys;

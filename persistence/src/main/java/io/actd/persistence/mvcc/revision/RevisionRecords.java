@@ -2,7 +2,7 @@ package io.actd.persistence.mvcc.revision;
 
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
-import io.actd.persistence.backend.SplitBackend;
+import io.actd.persistence.backend.split.SplitBackend;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

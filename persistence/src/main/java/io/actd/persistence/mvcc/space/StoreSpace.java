@@ -2,7 +2,7 @@ package io.actd.persistence.mvcc.space;
 
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.persistence.mvcc.revision.RevisionKeys;

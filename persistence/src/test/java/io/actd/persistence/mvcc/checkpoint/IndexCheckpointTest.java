@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.persistence.backend.Scrub;
 import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.backend.blob.BlobBackend;
 import io.actd.persistence.mvcc.RangeResult;
 import io.actd.persistence.mvcc.RecoverableStore;
 import io.actd.persistence.mvcc.RecoverableStore.Command;

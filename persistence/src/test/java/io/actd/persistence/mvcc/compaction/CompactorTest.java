@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.TestEnvironment;

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.BlobBackend;
-import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.backend.SplitBackend;
+import io.actd.persistence.backend.blob.BlobBackend;
+import io.actd.persistence.backend.buffer.BufferedBackend;
+import io.actd.persistence.backend.split.SplitBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;

@@ -1,7 +1,7 @@
 package io.actd.simulation.cluster;
 
-import io.actd.persistence.backend.BlobBackend;
-import io.actd.persistence.backend.SplitBackend;
+import io.actd.persistence.backend.blob.BlobBackend;
+import io.actd.persistence.backend.split.SplitBackend;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Disk.DiskFile;
 import io.actd.persistence.testkit.SimulatedDisk;

@@ -1,11 +1,11 @@
 package io.actd.simulation.cluster;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.DamagedRecordException;
-import io.actd.persistence.backend.SplitBackend;
+import io.actd.persistence.backend.blob.BlobBackend;
+import io.actd.persistence.backend.split.SplitBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;

@@ -1,5 +1,11 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.engine;
 
+import io.actd.persistence.backend.AbstractCursor;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.CorruptStoreException;
+import io.actd.persistence.backend.StoreDamage;
+import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.SystemDisk;
@@ -62,7 +68,7 @@ public final class LevelDbBackend implements Backend {
      * compaction (four tables of one write buffer each), the overlapping part of level 1 (10 MB), and the write buffer
      * that is flushed meanwhile. The buffers count twice, because a store has two databases that compact alternately.
      */
-    static final long SPACE_FOR_COMPACTION_BYTES = 2 * 5L * WRITE_BUFFER_BYTES + (16L << 20);
+    public static final long SPACE_FOR_COMPACTION_BYTES = 2 * 5L * WRITE_BUFFER_BYTES + (16L << 20);
 
     /** A database up to this size is compacted as a whole. */
     private static final long SMALL_BYTES = 4L * WRITE_BUFFER_BYTES;
@@ -131,7 +137,7 @@ public final class LevelDbBackend implements Backend {
      * @param requested if empty, the engine that created the store, or the platform's default for a new store
      */
     public static LevelDbBackend open(Path directory, Clock clock, Disk disk, Optional<StorageEngine> requested) {
-        var creator = StorageEngine.of(directory.toFile());
+        var creator = StorageEngine.of(directory);
         var engine = requested.or(() -> creator).orElseGet(StorageEngine::platformDefault);
         if (creator.isPresent() && creator.get() != engine) {
             throw new UncheckedIOException(
@@ -166,7 +172,7 @@ public final class LevelDbBackend implements Backend {
     }
 
     /** Opens or creates another database with the same storage engine. */
-    LevelDbBackend openSibling(Path other) {
+    public LevelDbBackend openSibling(Path other) {
         try {
             disk.createDirectories(other);
         } catch (IOException e) {
@@ -206,7 +212,7 @@ public final class LevelDbBackend implements Backend {
      * For a store that does not share the disk: lets LevelDB decide when to flush its memtable, until a write is
      * synced.
      */
-    LevelDbBackend forBulkLoad() {
+    public LevelDbBackend forBulkLoad() {
         tableBytes = Long.MAX_VALUE;
         return this;
     }

@@ -1,5 +1,6 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.buffer;
 
+import io.actd.persistence.backend.Backend;
 import org.jspecify.annotations.Nullable;
 
 /** New records of bucket {@code key} that are computed whenever they are read, so that the write buffer need not hold them. */

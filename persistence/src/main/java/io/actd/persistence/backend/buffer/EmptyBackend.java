@@ -1,9 +1,12 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.buffer;
 
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.WriteBatch;
 import org.jspecify.annotations.Nullable;
 
 /** An empty, read-only backend for a write buffer that is never flushed. */
-public final class EmptyBackend implements Backend, Backend.View {
+final class EmptyBackend implements Backend, Backend.View {
     @Override
     public byte @Nullable [] get(Bucket bucket, byte[] key) {
         return null;

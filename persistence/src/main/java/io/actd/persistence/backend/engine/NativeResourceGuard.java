@@ -1,6 +1,7 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.engine;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.actd.persistence.backend.BackendClosedException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 

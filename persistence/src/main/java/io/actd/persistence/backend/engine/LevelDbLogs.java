@@ -1,6 +1,8 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.engine;
 
 import com.google.protobuf.CodedInputStream;
+import io.actd.persistence.backend.CorruptStoreException;
+import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.SystemDisk;
 import java.io.IOException;
@@ -72,7 +74,7 @@ final class LevelDbLogs {
      * @throws IOException if it is open in another process or cannot be read
      */
     static void prepareReplay(Path directory, StorageEngine engine) throws IOException {
-        if (StorageEngine.of(directory.toFile()).isEmpty()) return;
+        if (StorageEngine.of(directory).isEmpty()) return;
         try (var lock = DISK.open(directory.resolve("LOCK"))) {
             if (!lock.tryLock()) throw new IOException(directory + " is locked by another process");
             var logs = new LevelDbLogs(directory);

@@ -1,6 +1,11 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.blob;
 
 import com.google.common.collect.Lists;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BlobPointer;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.RecordBlock;
+import io.actd.persistence.backend.WriteBatch;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -57,7 +62,7 @@ final class PointerTable {
     /** Returns the first block that has a key at or above this one, or null if there is none. */
     synchronized @Nullable RecordBlock firstBlock(byte[] from) {
         var block = blocks.floorEntry(from);
-        if (block == null || Arrays.compareUnsigned(block.getValue().lastKey, from) < 0)
+        if (block == null || Arrays.compareUnsigned(block.getValue().lastKey(), from) < 0)
             block = blocks.higherEntry(from);
         return block == null ? null : block.getValue();
     }
@@ -150,11 +155,11 @@ final class PointerTable {
     private synchronized void replace(List<RecordBlock> removed, List<RecordBlock> added) {
         long bytes = heapBytes;
         for (var block : removed) {
-            blocks.remove(block.firstKey);
+            blocks.remove(block.firstKey());
             bytes -= block.heapBytes();
         }
         for (var block : added) {
-            blocks.put(block.firstKey, block);
+            blocks.put(block.firstKey(), block);
             bytes += block.heapBytes();
         }
         heapBytes = bytes;

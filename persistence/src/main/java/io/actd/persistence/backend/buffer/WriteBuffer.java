@@ -1,5 +1,9 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.buffer;
 
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.backend.WriteBatch;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;

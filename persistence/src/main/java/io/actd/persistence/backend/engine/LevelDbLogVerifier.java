@@ -1,5 +1,7 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.engine;
 
+import io.actd.persistence.backend.Checksum;
+import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Disk.DiskFile;
 import java.io.IOException;

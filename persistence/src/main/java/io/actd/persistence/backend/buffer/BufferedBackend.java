@@ -1,5 +1,12 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.buffer;
 
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.CorruptStoreException;
+import io.actd.persistence.backend.RecordBlock;
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.backend.StoreDamage;
+import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.raft.invariant.Invariant;
 import java.util.ArrayList;
@@ -45,6 +52,9 @@ public final class BufferedBackend implements AutoCloseable {
         this.failpoints = failpoints;
         this.damage = delegate.damage();
     }
+
+    /** Returns an empty buffer without a backend, which must never be flushed. */
+    public static BufferedBackend inMemory() { return new BufferedBackend(new EmptyBackend(), new Failpoints()); }
 
     /** Returns the backend behind the buffer, for its maintenance. Records must be read and written through this object instead. */
     public Backend stored() {

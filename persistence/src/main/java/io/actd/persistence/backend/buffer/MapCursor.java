@@ -1,5 +1,6 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.buffer;
 
+import io.actd.persistence.backend.AbstractCursor;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;

@@ -1,5 +1,6 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.buffer;
 
+import io.actd.persistence.backend.Backend;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,8 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.engine;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.environment.Disk.DiskFile;
 import io.actd.persistence.environment.SystemDisk;
 import java.io.IOException;

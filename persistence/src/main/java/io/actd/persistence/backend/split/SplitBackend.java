@@ -1,5 +1,17 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.split;
 
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Backend.BlobUsage;
+import io.actd.persistence.backend.Backend.CheckpointTarget;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.CorruptStoreException;
+import io.actd.persistence.backend.RecordBlock;
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.backend.StoreDamage;
+import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.backend.blob.BlobBackend;
+import io.actd.persistence.backend.engine.LevelDbBackend;
+import io.actd.persistence.backend.engine.StorageEngine;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import java.io.IOException;
@@ -136,13 +148,13 @@ public final class SplitBackend implements Backend {
      */
     static Backend open(Path directory, Environment environment, Optional<StorageEngine> requested, boolean bulkLoad) {
         // Without that file, the storage engine would create a new database and delete the remaining tables.
-        if (StorageEngine.of(directory.toFile()).isEmpty()
-                && StorageEngine.of(directory.resolve(REVISIONS).toFile()).isPresent())
+        if (StorageEngine.of(directory).isEmpty()
+                && StorageEngine.of(directory.resolve(REVISIONS)).isPresent())
             throw new CorruptStoreException(directory, "its file CURRENT is missing");
         var main = LevelDbBackend.open(directory, environment.clock(), environment.disk(), requested);
         Function<Path, Backend> opener = path -> {
             if (main.get(Bucket.KEY, Watermark.KEY) != null
-                    && StorageEngine.of(path.toFile()).isEmpty()) {
+                    && StorageEngine.of(path).isEmpty()) {
                 throw new CorruptStoreException(path, "its file CURRENT is missing");
             }
             return bulkLoad ? main.openSibling(path).forBulkLoad() : main.openSibling(path);

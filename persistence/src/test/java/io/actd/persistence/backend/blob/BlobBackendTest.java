@@ -1,4 +1,4 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.blob;
 
 import static org.junit.jupiter.api.Assertions.*;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -8,6 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BlobPointer;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.Checksum;
+import io.actd.persistence.backend.DamagedRecordException;
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;

@@ -1,5 +1,15 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.blob;
 
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Backend.BlobUsage;
+import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.backend.BlobPointer;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.Checksum;
+import io.actd.persistence.backend.DamagedRecordException;
+import io.actd.persistence.backend.RecordBlock;
+import io.actd.persistence.backend.StoreDamage;
+import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import java.io.Writer;

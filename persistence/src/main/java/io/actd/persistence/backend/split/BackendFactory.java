@@ -1,5 +1,7 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.split;
 
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.engine.StorageEngine;
 import io.actd.persistence.environment.Environment;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,9 +1,15 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.blob;
 
 import com.google.common.collect.SortedMultiset;
 import com.google.common.collect.TreeMultiset;
 import com.google.common.io.Closer;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.backend.BlobPointer;
+import io.actd.persistence.backend.Checksum;
+import io.actd.persistence.backend.DamagedRecordException;
+import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.environment.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;

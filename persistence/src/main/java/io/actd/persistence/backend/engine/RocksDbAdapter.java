@@ -1,4 +1,4 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.engine;
 
 import java.io.File;
 import java.util.Map;

@@ -1,8 +1,9 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.engine;
 
 import io.actd.persistence.environment.Platform;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.fusesource.leveldbjni.JniDBFactory;
 import org.iq80.leveldb.DB;
@@ -52,10 +53,10 @@ public enum StorageEngine {
     }
 
     /** Returns the engine that created the store in a directory, or empty if there is no store. */
-    static Optional<StorageEngine> of(File directory) {
-        if (!new File(directory, "CURRENT").exists()) return Optional.empty();
+    public static Optional<StorageEngine> of(Path directory) {
+        if (!directory.resolve("CURRENT").toFile().exists()) return Optional.empty();
         // Only RocksDB writes these files, and it can do without each of them.
-        var ofRocksDb = directory.list((parent, name) -> name.equals("IDENTITY") || name.startsWith("OPTIONS-"));
+        var ofRocksDb = directory.toFile().list((parent, name) -> name.equals("IDENTITY") || name.startsWith("OPTIONS-"));
         return Optional.of(ofRocksDb != null && ofRocksDb.length > 0 ? ROCKSDB : LEVELDB);
     }
 

@@ -1,10 +1,17 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.split;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.backend.buffer.BufferedBackend;
+import io.actd.persistence.backend.engine.LevelDbBackend;
+import io.actd.persistence.backend.engine.StorageEngine;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;

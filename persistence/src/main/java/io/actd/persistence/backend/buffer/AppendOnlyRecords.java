@@ -1,5 +1,7 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.buffer;
 
+import io.actd.persistence.backend.AbstractCursor;
+import io.actd.persistence.backend.Backend;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;

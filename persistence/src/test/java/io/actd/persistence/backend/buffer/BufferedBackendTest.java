@@ -1,4 +1,4 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.buffer;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.engine.LevelDbBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;

@@ -1,6 +1,12 @@
-package io.actd.persistence.backend;
+package io.actd.persistence.backend.blob;
 
 import io.actd.persistence.backend.Backend.BlobUsage;
+import io.actd.persistence.backend.BlobPointer;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.DamagedRecordException;
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.backend.engine.LevelDbBackend;
 import io.actd.persistence.environment.ProgressReporter;
 import java.io.Writer;
 import java.nio.ByteBuffer;
@@ -114,7 +120,7 @@ final class BlobCollector {
         for (int seen = 0; seen < STEP_BLOCKS && position != null; seen++) {
             var from = position;
             var block = pointers.firstBlock(from);
-            position = block == null ? null : RecordCodec.successor(block.lastKey);
+            position = block == null ? null : RecordCodec.successor(block.lastKey());
             if (block == null) break;
             for (var records = block.cursor(); records.next(); ) {
                 var key = records.key();
