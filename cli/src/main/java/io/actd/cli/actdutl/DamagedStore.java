@@ -6,6 +6,7 @@ import com.google.common.io.Closer;
 import io.actd.cli.common.ProgressBar;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.DiskFullException;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.backend.blob.BlobBackend;
 import io.actd.persistence.backend.engine.LevelDbBackend;
@@ -123,7 +124,7 @@ final class DamagedStore implements Closeable {
             return database;
         } catch (UncheckedIOException e) {
             // The engines report damage in many ways, such as a missing file or an invalid argument.
-            if (String.valueOf(e.getMessage()).contains("No space left")) throw e;
+            if (e instanceof DiskFullException) throw e;
             return null;
         }
     }

@@ -81,9 +81,6 @@ public final class LevelDbBackend implements Backend {
     /** The engines' files that hold no records. They take hundreds of kilobytes even in an empty database. */
     private static final Pattern BOOKKEEPING = Pattern.compile("(MANIFEST|OPTIONS)-.*|LOG(\\.old.*)?|LIVE-LOGS");
 
-    /** How the engines describe a damaged file. LevelDB reports a table with a corrupt footer as an invalid argument. */
-    private static final Pattern DAMAGE =
-            Pattern.compile("Corruption|not an sstable|\\.sst: (No such file|Invalid argument)|While pread");
 
     /** How much of its tables a database reads when it is opened. Reading more would make the start depend on the size of the store. */
     private static final long PROBE_BYTES = 128 << 20;
@@ -164,10 +161,7 @@ public final class LevelDbBackend implements Backend {
             finishOpening(db, engine, disk, directory);
             return new LevelDbBackend(engine, db, directory.toFile(), clock, disk, closeTimeout);
         } catch (IOException | DBException e) {
-            var reason = "cannot open " + engine + " in " + directory + ": " + e.getMessage();
-            if (DAMAGE.matcher(reason).find() || reason.contains("Input/output error"))
-                throw new CorruptStoreException(reason);
-            throw new UncheckedIOException(reason, new IOException(e));
+            throw EngineErrors.translate(e, engine, directory, /* opening= */ true);
         }
     }
 
@@ -203,7 +197,7 @@ public final class LevelDbBackend implements Backend {
     private static void requireSpace(Disk disk, Path directory, long bytes) throws IOException {
         long usable = disk.usableBytes(directory.resolveSibling("."));
         if (usable < bytes) {
-            throw new IOException("No space left on device: the store needs " + bytes + " bytes in " + directory
+            throw new IOException(EngineErrors.NO_SPACE + ": the store needs " + bytes + " bytes in " + directory
                     + ", there are " + usable);
         }
     }
@@ -450,19 +444,16 @@ public final class LevelDbBackend implements Backend {
     private void guarded(UncheckedIo.Action call) {
         guard.enter();
         try {
-            UncheckedIo.run(call);
-        } catch (DBException e) {
+            call.run(); } catch (IOException | DBException e) {
             throw wrapFailure(e);
         } finally {
             guard.exit();
         }
     }
 
-    private UncheckedIOException wrapFailure(RuntimeException e) {
-        var reason = engine + " in " + directory + ": " + e.getMessage();
-        return DAMAGE.matcher(reason).find()
-                ? damage.reportTableDamage(reason)
-                : new UncheckedIOException(reason, new IOException(e));
+    private UncheckedIOException wrapFailure(Exception e) {
+        var failure = EngineErrors.translate(e, engine, directory.toPath(), /* opening= */ false);
+        return failure instanceof CorruptStoreException ? damage.reportTableDamage(String.valueOf(failure.getMessage())) : failure;
     }
 
     private static byte[] withPrefix(Bucket bucket, byte[] key) {

@@ -12,6 +12,7 @@ import com.google.common.primitives.Bytes;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.CorruptStoreException;
+import io.actd.persistence.backend.DiskFullException;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Disk;
@@ -428,7 +429,7 @@ final class LevelDbBackendTest {
         disk.limitTo(LevelDbBackend.spaceToWriteBytes(backend.sizeBytes()) + 1000);
         put(backend, Bucket.KEY, "a", "1".repeat(400));
 
-        var noSpace = assertThrows(UncheckedIOException.class, () -> put(backend, Bucket.KEY, "b", "2".repeat(600)));
+        var noSpace = assertThrows(DiskFullException.class, () -> put(backend, Bucket.KEY, "b", "2".repeat(600)));
         assertTrue(noSpace.toString().contains("No space left on device: the store needs "), noSpace::toString);
         assertNull(backend.get(Bucket.KEY, bytes("b")));
         assertArrayEquals(bytes("1".repeat(400)), backend.get(Bucket.KEY, bytes("a")));
@@ -437,7 +438,7 @@ final class LevelDbBackendTest {
         backend.close();
 
         disk.limitTo(LevelDbBackend.SPACE_FOR_COMPACTION_BYTES - 1);
-        var tooLate = assertThrows(UncheckedIOException.class, () -> open(db, disk, Duration.ofSeconds(30)));
+        var tooLate = assertThrows(DiskFullException.class, () -> open(db, disk, Duration.ofSeconds(30)));
         assertTrue(tooLate.toString().contains("No space left on device"), tooLate::toString);
     }
 
@@ -527,5 +528,11 @@ final class LevelDbBackendTest {
 
     private static void reclaim(Backend backend) {
         for (var bucket : Bucket.values()) backend.reclaim(bucket, new byte[] {0}, new byte[] {(byte) 0xff});
+    }
+
+    @Test
+    void directoryNamedLikeAnError_isNotTakenForDamage() {
+        var failure = new IOException("IO error: /Corruption/db/LOCK: Permission denied");
+        assertEquals(UncheckedIOException.class, EngineErrors.translate(failure, engine, Path.of("/Corruption/db"), true).getClass());
     }
 }
