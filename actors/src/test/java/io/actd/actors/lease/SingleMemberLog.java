@@ -308,7 +308,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
 
     @Override
     public DiskIdentity disk() {
-        return new DiskIdentity(1, true, Incarnation.legacy(CLUSTER));
+        return new DiskIdentity(1, true, Incarnation.ofClusterId(CLUSTER));
     }
 
     @Override

@@ -48,7 +48,7 @@ record Importer(Path dataDir, @Nullable Path walDir) {
                 created.finish(
                         applied,
                         tail.inRecoveryTerm(DataDirBuilder.ENVIRONMENT.clock()),
-                        Incarnation.legacy(tail.owner().clusterId()));
+                        Incarnation.ofClusterId(tail.owner().clusterId()));
                 return applied.index();
             }
         }

@@ -115,7 +115,7 @@ public record DiskIdentity(
 
     /** Durably records that the disk now has a WAL of the given cluster. */
     public DiskIdentity withLog(long clusterId, Environment environment, Path walDir) {
-        return new DiskIdentity(disk, true, incarnation.id() == 0 ? Incarnation.legacy(clusterId) : incarnation)
+        return new DiskIdentity(disk, true, incarnation.id() == 0 ? Incarnation.ofClusterId(clusterId) : incarnation)
                 .write(environment, walDir);
     }
 

@@ -6,7 +6,7 @@ import java.util.Map;
  * Identifies one incarnation of a cluster: everything it has committed since its first entry. After disaster recovery
  * two incarnations can have the same cluster id, and their logs must never be mixed.
  *
- * @param id 0 if unknown, as for a member of a version that does not report it
+ * @param id 0 if unknown
  * @param sinceMillis when it began by the reporting member's clock, 0 if unknown
  * @param initialDisks the disk id of each initial member, by member id; empty if they were not reported
  */
@@ -23,8 +23,8 @@ public record Incarnation(long id, long sinceMillis, Map<Long, Long> initialDisk
         return sinceMillis != 0 && initialDisks.isEmpty();
     }
 
-    /** Returns the incarnation of a cluster that was bootstrapped by a version without incarnations. */
-    public static Incarnation legacy(long clusterId) {
+    /** Returns the incarnation of a cluster that has not chosen one, such as a cluster that continues from etcd's data. */
+    public static Incarnation ofClusterId(long clusterId) {
         return new Incarnation(clusterId, 0, Map.of());
     }
 

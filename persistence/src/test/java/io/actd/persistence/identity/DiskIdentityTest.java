@@ -86,7 +86,7 @@ class DiskIdentityTest {
         createLog();
         var made = identity();
         assertTrue(made.used());
-        assertEquals(Incarnation.legacy(77), made.incarnation());
+        assertEquals(Incarnation.ofClusterId(77), made.incarnation());
         assertEquals(made, identity());
     }
 
