@@ -108,7 +108,7 @@ class UpgradeTest {
         var machine = machine(2, 1, ServerVersion.CURRENT);
         var failure = assertThrows(IllegalStateException.class, () -> raise(machine, "3.7.0+12.actd-0.2.0"));
         assertEquals(
-                "the cluster version 3.7.0+12.actd-0.2.0 is older than this release supports; upgrade all members to actd 0.4.0 first",
+                "the cluster version 3.7.0+12.actd-0.2.0 is older than actd 0.4.0, and is not supported",
                 failure.getMessage());
     }
 

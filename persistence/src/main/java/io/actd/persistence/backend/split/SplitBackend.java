@@ -14,6 +14,7 @@ import io.actd.persistence.backend.engine.LevelDbBackend;
 import io.actd.persistence.backend.engine.StorageEngine;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.protocol.ServerVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -185,8 +186,7 @@ public final class SplitBackend implements Backend {
             try (var own = main.scan(Bucket.KEY, FIRST, Watermark.KEY)) {
                 if (own.next()) {
                     var reason = "the store in " + directory
-                            + " has its revisions in the main database, which no release supports;"
-                            + " save a snapshot with the build that created it, and restore that";
+                            + " is older than actd " + ServerVersion.OLDEST_ACTD + ", and is not supported: it has its revisions in the main database";
                     throw new UncheckedIOException(reason, new IOException(reason));
                 }
             }
