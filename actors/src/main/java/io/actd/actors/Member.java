@@ -408,14 +408,15 @@ public final class Member {
     private Behavior<Command> closeFiles() {
         if (running != null) running.onStopped();
         var exited = new Exited(exitCause);
+        long persistedIndex = running == null ? 0 : running.facade.status().persistedIndex();
         if (files == null) owner.accept(exited);
-        else files.thenAccept(Member::close).whenComplete((closed, failure) -> owner.accept(exited));
+        else files.thenAccept(opened -> close(opened, persistedIndex)).whenComplete((closed, failure) -> owner.accept(exited));
         return Behaviors.same();
     }
 
-    private static void close(MemberFiles opened) {
+    private static void close(MemberFiles opened, long persistedIndex) {
         try {
-            opened.close();
+            opened.close(persistedIndex);
         } catch (RuntimeException e) {
             // Usually the same cause as the member's failure. The WAL has everything that could not be flushed.
             log.error("failed to close the store and the WAL", e);

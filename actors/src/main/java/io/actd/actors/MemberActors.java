@@ -128,7 +128,7 @@ final class MemberActors {
         var routes = new PeerMessageRouter(facade);
         this.peers = dependencies.network().open(context, identity, routes);
         this.peerList = new PeerListUpdater(
-                config, files.state(), peers, facade.connections(), () -> guardian.tell(new Member.Removed()));
+                config, files.machine().view(), peers, facade.connections(), () -> guardian.tell(new Member.Removed()));
         var watches = WatchSettings.of(config.watchProgressInterval(), config.maxRequestBytes(), environment.memory());
         this.watchHub =
                 spawnRestarting(WatchHub.create(facade, watches, metrics), "watch-hub", MemberApi.CLIENT_DISPATCHER);
@@ -143,15 +143,14 @@ final class MemberActors {
         this.flusher = spawnCritical(storeFlusher(), "store-flusher", StoreFlusher.DISPATCHER);
         var snapshots = new SnapshotDependencies(
                 identity,
-                peers,
-                files.state(),
+                peers, files.machine(),
                 files.stores(),
                 new SnapshotRoom(() -> DiskSpace.of(environment.disk(), config.dataDir(), config.diskReserveBytes())),
                 environment,
                 SnapshotSettings.of(dependencies.storage().snapshotChunkBytes()),
                 metrics.snapshots());
         this.receiver = spawnCritical(SnapshotReceiver.create(snapshots), "snapshot-receiver", StoreFlusher.DISPATCHER);
-        files.wal().setSnapshotSize(() -> files.state().store().space().sizeInUseBytes());
+        files.wal().setSnapshotSize(() -> files.machine().view().store().space().sizeInUseBytes());
         var walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", StoreFlusher.DISPATCHER);
         this.raftNode = spawnCritical(
                 RaftNode.create(raftNodeDependencies(snapshots, walReader)),
@@ -242,15 +241,14 @@ final class MemberActors {
 
     private Behavior<StoreFlusher.Command> storeFlusher() {
         var pacing = new StoreFlusher.CompactionPacing(config.compactionBatchLimit(), config.compactionPause());
-        var stores = new StoreFlusher.Storage(files.state(), files.stores(), files.storeName());
+        var stores = new StoreFlusher.Storage(files.machine().view(), files.stores(), files.storeName());
         return StoreFlusher.create(stores, pacing, environment.clock(), dependencies.metrics());
     }
 
     private RaftNodeDependencies raftNodeDependencies(
             SnapshotDependencies snapshots, ActorRef<WalReader.Read> walReader) {
 
-        var applier = new ApplierDependencies(
-                files.state(),
+        var applier = new ApplierDependencies(files.machine(), () -> facade.status().persistedIndex(),
                 facade.pending,
                 new ReadExecutor(context.getSystem().executionContext()),
                 watchHub,
@@ -320,7 +318,7 @@ final class MemberActors {
         if (!announcesLeaving) return;
         var body = PeerProto.Leaving.newBuilder();
         facade.listener().onEvent(new MemberEvent.Leaving(body));
-        for (var other : files.state().members().all()) {
+        for (var other : files.machine().view().members().all()) {
             if (other.getID() != identity.memberId()) {
                 peers.send(new PeerMessage.Leaving(identity.memberId(), other.getID(), body.build()));
             }

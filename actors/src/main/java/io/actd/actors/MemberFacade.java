@@ -39,7 +39,7 @@ import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.statemachine.CommandPayload;
-import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -365,8 +365,8 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public StateMachine state() {
-        return Objects.requireNonNull(files, "the member is not open yet").state();
+    public StateView state() {
+        return Objects.requireNonNull(files, "the member is not open yet").machine().view();
     }
 
     @Override

@@ -28,11 +28,11 @@ import java.util.concurrent.Executor;
  *
  * @param disk the identity of its disk
  * @param wal the recovered WAL
- * @param state the applied state
+ * @param machine the state machine
  * @param stores the directories of its store and of received snapshots
  * @param storeName the directory of the store in use
  */
-public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirectories stores, String storeName) {
+public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine machine, StoreDirectories stores, String storeName) {
     private static final long FIRST_TERM = 1;
 
     /**
@@ -114,10 +114,15 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
         return Wal.create(environment, config.walDir(), metadata, options, initial);
     }
 
-    /** Flushes the applied state, then closes the store and the WAL; blocking I/O. */
-    public void close() {
-        try (wal) {
-            state.close(true);
+    /**
+     * Flushes the applied state unless it is ahead of the WAL, then closes the store and the WAL; blocking I/O.
+     *
+     * @param persistedIndex that of the member's last {@code RaftStatus}
+     */
+    public void close(long persistedIndex) {
+        try (wal; machine) {
+            var state = machine.view();
+            if (state.appliedIndex() <= persistedIndex && machine.flush()) state.store().checkpoint().saveBeforeClose();
         }
     }
 }

@@ -63,7 +63,7 @@ record MemberShutdown(
      * WAL lacks (ADR 24), and its disk may be the only one that survives.
      */
     private Behavior<Done> awaitWal(long index, int checks) {
-        if (member.state().persistedIndex() >= index || checks == MAX_WAL_CHECKS) return Behaviors.stopped();
+        if (member.status().persistedIndex() >= index || checks == MAX_WAL_CHECKS) return Behaviors.stopped();
         if (checks == 0) log.info("waiting for the WAL to sync the applied entries");
         return after(delay(WAL_CHECK_INTERVAL), () -> awaitWal(index, checks + 1));
     }

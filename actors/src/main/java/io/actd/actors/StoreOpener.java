@@ -65,11 +65,11 @@ record StoreOpener(
         try {
             var state = StateMachine.open(
                     new BufferedBackend(store.backend(), environment.failpoints()), environment, options(), headers);
-            boolean storeIsAhead = state.appliedIndex() > log.lastIndex()
-                    && state.members().find(log.metadata().memberId()) != null;
+            boolean storeIsAhead = state.view().appliedIndex() > log.lastIndex()
+                    && state.view().members().find(log.metadata().memberId()) != null;
             if (!storeIsAhead) StoreDirectories.requireMatch(store, log);
             else if (!forced) throw logEndsBefore(state);
-            if (state.isCorrupt() && (forced || isAlone(state.membership())))
+            if (state.view().isCorrupt() && (forced || isAlone(state.view().membership())))
                 throw new CorruptStoreException("the store " + store.name() + " is marked as corrupt");
             return new Opened(state, store.name());
         } catch (Throwable failure) {
@@ -94,7 +94,7 @@ record StoreOpener(
 
     private LogRollbackException logEndsBefore(StateMachine state) {
         return new LogRollbackException("the log in " + config.walDir() + " ends at entry " + log.lastIndex()
-                + ", but the store holds entry " + state.appliedIndex() + ": synced records of the log are missing"
+                + ", but the store holds entry " + state.view().appliedIndex() + ": synced records of the log are missing"
                 + " (if no other member has the data, --force-new-cluster continues from the store)");
     }
 }

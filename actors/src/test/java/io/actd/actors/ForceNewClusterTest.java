@@ -70,9 +70,9 @@ class ForceNewClusterTest {
     /** The membership once the remaining log is applied. */
     private Membership after(ForceNewCluster forced) {
         long kept = forced.hardState().commitIndex() - forced.changes().size();
-        log.stream().limit(kept).skip(state.appliedIndex()).forEach(state::apply);
+        log.stream().limit(kept).skip(state.view().appliedIndex()).forEach(state::apply);
         forced.changes().forEach(state::apply);
-        return state.membership();
+        return state.view().membership();
     }
 
     private static Membership only(long self) {
@@ -140,7 +140,7 @@ class ForceNewClusterTest {
         log.add(new Entry(TERM, 3, Entry.Type.NORMAL, CommandPayload.of(put.build())));
         change(ConfChanges.remove(0, 1));
         assertEquals(only(1), after(forced(1, 2)));
-        assertEquals(1, state.store().keyCount());
+        assertEquals(1, state.view().store().keyCount());
     }
 
     @Test

@@ -39,7 +39,7 @@ class CorruptMemberTest {
             var watch = StreamCallsTest.watch(server.channel(), events);
             watch.onNext(StreamCallsTest.create("k"));
             assertTrue(events.next().getCreated());
-            server.member().state().markCorrupt("a test says so");
+            server.member().state().maintenance().markCorrupt("a test says so");
             assertEquals("UNAVAILABLE " + CORRUPT, errorOf(() -> calls.get("k")));
             assertEquals("UNAVAILABLE " + CORRUPT, errorOf(() -> calls.put("k", "w")));
             assertEquals("UNAVAILABLE " + CORRUPT, events.status());
@@ -78,7 +78,7 @@ class CorruptMemberTest {
             KVGrpc.newBlockingStub(server.channel())
                     .compact(CompactionRequest.newBuilder().setRevision(2).build());
 
-            server.member().state().markCorrupt("a test says so");
+            server.member().state().maintenance().markCorrupt("a test says so");
 
             assertEquals(2, events.next().getHeader().getRevision());
             assertEquals("UNAVAILABLE " + CORRUPT, events.status());

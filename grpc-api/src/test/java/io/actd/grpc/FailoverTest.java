@@ -223,7 +223,7 @@ class FailoverTest {
     void storeIsCorrupt_leasesAreStillRenewed() throws Exception {
         assertEquals(200, post("lease/grant", "{\"ID\":1,\"TTL\":60}"));
 
-        server.member().state().markCorrupt("a test says so");
+        server.member().state().maintenance().markCorrupt("a test says so");
 
         assertEquals(200, post("lease/keepalive", "{\"ID\":1}"));
     }
@@ -235,7 +235,7 @@ class FailoverTest {
         post("auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
         assertEquals(200, post("auth/enable", "{}"));
 
-        server.member().state().markCorrupt("a test says so");
+        server.member().state().maintenance().markCorrupt("a test says so");
 
         assertEquals(503, post("lease/keepalive", "{\"ID\":1}"));
     }

@@ -22,7 +22,7 @@ import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.statemachine.CommandPayload;
-import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -83,7 +83,7 @@ final class FaultInjectingMember implements MemberApi {
     @Override
     public RaftStatus status() {
         var status = member.status();
-        return leaderless ? new RaftStatus(status.role(), 0, status.term(), status.commitIndex()) : status;
+        return leaderless ? new RaftStatus(status.role(), 0, status.term(), status.commitIndex(), status.persistedIndex()) : status;
     }
 
     @Override
@@ -149,7 +149,7 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public StateMachine state() {
+    public StateView state() {
         return member.state();
     }
 
@@ -215,7 +215,7 @@ final class FaultInjectingMember implements MemberApi {
         var status = fitness == null
                 ? member.serviceStatus()
                 : member.serviceStatus().withFitness(fitness);
-        return member.state().awaitsInstall() ? status.withStoreFault(Problem.AWAITS_INSTALL) : status;
+        return member.state().store().isIndexReleased() ? status.withStoreFault(Problem.AWAITS_INSTALL) : status;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.actd.requests.Caller.Credentials;
 import io.actd.requests.scheduler.Client;
 import io.actd.statemachine.auth.AuthChecks;
 import io.actd.statemachine.auth.AuthState;
+import io.actd.statemachine.auth.SimpleTokens;
 import io.actd.statemachine.operation.AuthInfo;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -43,7 +44,7 @@ record Authenticator(ReadApi member, AuthConfig config) {
     }
 
     private @Nullable AuthInfo findSimple(String token, Duration ttl, AuthState auth) {
-        var user = member.state().tokens().use(token, ttl);
+        var user = SimpleTokens.of(member.state().current()).use(token, ttl);
         return user == null ? null : new AuthInfo(user, auth.revision());
     }
 

@@ -236,7 +236,7 @@ final class CallSteps {
         if (members.version() == null) return false;
         return members.all().stream().anyMatch(each -> {
             var version = each.getID() == member.memberId()
-                    ? member.state().serverVersion()
+                    ? member.state().options().version()
                     : member.connections().versionOf(each.getID());
             return version == null || !version.has(feature);
         });

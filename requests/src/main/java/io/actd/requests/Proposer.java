@@ -79,7 +79,7 @@ final class Proposer {
         }
         steps.runOn(permit.isLong() ? Work.PAGE : Work.READ, () -> {
             if (permit.isLong()) command.requireBoundedWork(call.state());
-            if (verifies) member.state().verifyRecords(proposal.command, proposal.entry, call.permissions());
+            if (verifies) member.state().proposals().verifyRecords(proposal.command, proposal.entry, call.permissions());
             proposal.checkSpace();
         });
     }
@@ -150,12 +150,12 @@ final class Proposer {
                             .setID(member.nextRequestId())
                             .setUsername(user.user())
                             .setAuthRevision(user.authRevision()))
-                    .setUnixMillis(member.state().proposalMillis());
+                    .setUnixMillis(member.state().proposals().unixMillis());
             command.encode(built);
             if ((built.hasLeaseGrant() || built.hasPutOptions())
                     && member.state().members().allows(Feature.EXTENSIONS))
                 built.setClientHash(call.client().toString().hashCode());
-            member.state().prepare(built, asSent, call.requestId());
+            member.state().proposals().prepare(built, asSent, call.requestId());
             this.entry = built.build();
             // The fields that only actd adds do not count, so that the limit admits the same requests as in etcd.
             EtcdError.REQUEST_TOO_LARGE.throwIf(entry.getSerializedSize() > limits.maxRequestBytes()
@@ -197,7 +197,7 @@ final class Proposer {
         }
 
         private boolean fits() {
-            return !exceedsHeap(cost) && !member.state().exceedsQuota(cost.spaceBytes());
+            return !exceedsHeap(cost) && !member.state().maintenance().exceedsQuota(cost.spaceBytes());
         }
 
         /**
@@ -206,7 +206,7 @@ final class Proposer {
          */
         private void unlessRetry(Runnable reject) {
             steps.awaitReadIndex(Operation.Consistency.REPLICATED, () -> {
-                if (member.state().hasResult(entry)) {
+                if (member.state().proposals().hasResult(entry)) {
                     cost = Cost.LOOKUP;
                     submit();
                 } else {
@@ -227,7 +227,7 @@ final class Proposer {
                 RequestException.throwIfError(
                         member.state().alarms().check(call.policy().blockedBy()));
                 var caller = call.checkPermissions(AuthChecks.Mode.FULL);
-                boolean exempt = !member.state().mayRaiseAlarm(command, entry, caller);
+                boolean exempt = !member.state().proposals().mayRaiseAlarm(command, entry, caller);
                 EtcdError.NO_SPACE.throwIf(
                         exempt || member.isReplica() || call.policy().priority() == Priority.BULK);
                 steps.after(

@@ -1,5 +1,6 @@
 package io.actd.statemachine;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.DamagedRecordException;
@@ -57,13 +58,16 @@ final class AppliedState implements State {
     final AuthTable auth;
     final RevisionSamples revisionSamples = new RevisionSamples();
 
-    /** See {@link StateMachine#appliedRevision}. */
+    /** See {@link StateView#appliedRevision}. */
     volatile long appliedRevision;
 
     /** The tables of the extensions, in the order of the extensions. */
     final List<Table> extensionTables = new ArrayList<>();
 
     final List<ApplyStep> steps = new ArrayList<>();
+    /** The fields of an entry that belong to extensions which this member lacks. */
+    final List<FieldDescriptor> foreignFields;
+
     private final Map<Class<?>, Object> tables = new HashMap<>();
     private final ResponseHeaders headers;
     private final Clock clock;
@@ -85,7 +89,7 @@ final class AppliedState implements State {
     private AppliedState(BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
         requireKnownBuckets(backend, options);
         this.backend = backend;
-        this.headers = headers;
+        this.headers = headers; this.foreignFields = Commands.foreignFields(options.extensions());
         this.clock = environment.clock();
         long leaseBytes = LeaseTable.heapBytesOf(backend);
         environment.memory().requireRoomToLoad(leaseBytes, leaseBytes);

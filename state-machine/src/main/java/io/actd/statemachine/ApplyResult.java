@@ -2,6 +2,7 @@ package io.actd.statemachine;
 
 import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.api.InternalRaftRequest.CommandCase;
 import io.actd.statemachine.lease.LeaseChange;
 import io.actd.statemachine.range.DeferredResponse;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param events the changes to the key space, null if the revision did not advance
  * @param leaseChanges for the lessor's timers, in order
  * @param compacted whether a compaction was accepted, whose physical part must now be run
- * @param op the operation's name as in spec operations.md §8.1, such as {@code Put}; empty if it is not counted
+ * @param command {@code COMMAND_NOT_SET} unless a command of the v3 API was run
  */
 public record ApplyResult(
         long requestId,
@@ -25,7 +26,7 @@ public record ApplyResult(
         @Nullable RevisionEvents events,
         List<LeaseChange> leaseChanges,
         boolean compacted,
-        String op) {
+        CommandCase command) {
     /** The result of an entry that no request waits for and that has no effect outside the state machine. */
-    static final ApplyResult NONE = new ApplyResult(0, null, null, null, List.of(), false, "");
+    static final ApplyResult NONE = new ApplyResult(0, null, null, null, List.of(), false, CommandCase.COMMAND_NOT_SET);
 }

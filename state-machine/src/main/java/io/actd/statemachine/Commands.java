@@ -115,7 +115,7 @@ public final class Commands {
     }
 
     /** Returns the name of the command in metrics, such as {@code AuthUserAdd} (spec operations.md §8.1). */
-    static String name(InternalRaftRequest entry) {
-        return Objects.requireNonNull(NAMES.get(entry.getCommandCase()));
+    public static String name(InternalRaftRequest.CommandCase command) {
+        return Objects.requireNonNull(NAMES.get(command));
     }
 }

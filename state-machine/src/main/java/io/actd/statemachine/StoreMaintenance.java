@@ -8,6 +8,7 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.HashResponse;
+import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -15,7 +16,7 @@ import java.util.function.LongConsumer;
  * The operations on the store as a whole: hashes, views for snapshots, sizes and defragmentation. None of them changes
  * the replicated state. Thread-safe, and still valid after a snapshot is installed.
  */
-public record StoreMaintenance(StateMachine machine) {
+public record StoreMaintenance(StateView view) {
     /**
      * The approximate size of the records outside bucket {@code key}: consistent index, members and cluster version.
      */
@@ -51,22 +52,22 @@ public record StoreMaintenance(StateMachine machine) {
 
     /** Returns a view of the last flush, which covers at least what was reported as durable. It must be closed. */
     public Backend.View flushedView() {
-        return machine.readTables(state -> state.backend.flushedView());
+        return view.readTables(state -> state.backend.flushedView());
     }
 
     /** Like {@link #flushedView}, with upper bounds for its size. */
     public StoreSpace.FlushedView flushedViewWithBounds() {
-        return machine.readTables(state -> state.store.space().flushedView());
+        return view.readTables(state -> state.store.space().flushedView());
     }
 
     /** Returns the physical size in bytes (spec MT-9). */
     public long dbSizeBytes() {
-        return machine.store().space().sizeBytes();
+        return view.store().space().sizeBytes();
     }
 
     /** Returns the part of {@link #dbSizeBytes} that is used by uncompacted records. */
     public long dbSizeInUseBytes() {
-        var store = machine.store();
+        var store = view.store();
         return Math.min(
                 store.space().sizeInUseBytes() + METADATA_BYTES, store.space().sizeBytes());
     }
@@ -78,15 +79,35 @@ public record StoreMaintenance(StateMachine machine) {
      * @see StoreSpace#defragment
      */
     public void defragment(boolean thorough, LongConsumer pause) {
-        machine.readTables(state -> {
+        view.readTables(state -> {
             state.store.space().defragment(thorough, pause);
             return state;
         });
     }
 
+    /** Returns whether a command that needs this much space would exceed this member's space quota (spec MT-6). */
+    public boolean exceedsQuota(long costBytes) {
+        long quotaBytes = view.options().quotaBytes(); return quotaBytes > 0 && costBytes > 0 && dbSizeBytes() + costBytes >= quotaBytes;
+    }
+
+    /** Returns the revision of the store after some recent entries, by their index. All members must agree on them. */
+    public SortedMap<Long, Long> revisionSamples() {
+        return view.current.revisionSamples.byIndex();
+    }
+
+    /** Durably marks this store as corrupt, for a fault that its checksums would not reveal after a restart. Blocking I/O. */
+    public void markCorrupt(String reason) {
+        view.current.markCorrupt(reason);
+    }
+
+    /** Returns the readers that {@link StateMachine#close} closes instead of waiting for them. */
+    public OpenReaders readers() {
+        return view.readers;
+    }
+
     private Outcome serve(Function<AppliedState, Outcome> read) {
         try {
-            return machine.readTables(read);
+            return view.readTables(read);
         } catch (BackendClosedException e) {
             return Outcome.failure(EtcdError.STOPPED);
         }

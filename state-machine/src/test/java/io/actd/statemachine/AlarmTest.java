@@ -224,8 +224,8 @@ class AlarmTest {
                 machine.state(), command().setPut(put("k", "v".repeat(1 << 20))).build()));
     }
 
-    private static EtcdError quotaError(StateMachine state, InternalRaftRequest entry) {
-        return state.exceedsQuota(
+    private static EtcdError quotaError(StateView state, InternalRaftRequest entry) {
+        return state.maintenance().exceedsQuota(
                         Commands.decode(entry, List.of()).cost(state.current()).spaceBytes())
                 ? EtcdError.NO_SPACE
                 : null;

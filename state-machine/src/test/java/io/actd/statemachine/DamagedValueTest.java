@@ -54,7 +54,7 @@ final class DamagedValueTest {
         var txn = TxnRequest.newBuilder();
         for (var put : puts) txn.addSuccess(RequestOp.newBuilder().setRequestPut(put));
         var command = InternalRaftRequest.newBuilder().setTxn(txn).build();
-        state.apply(new Entry(1, state.appliedIndex() + 1, Entry.Type.NORMAL, CommandPayload.of(command)));
+        state.apply(new Entry(1, state.view().appliedIndex() + 1, Entry.Type.NORMAL, CommandPayload.of(command)));
     }
 
     private static PutRequest.Builder put(String key) {
@@ -65,19 +65,19 @@ final class DamagedValueTest {
     void entryNeedsADamagedValue_changesNothingAndSucceedsAfterTheRepair() throws IOException {
         var state = open();
         apply(state, put("b").setValue(ByteString.copyFrom(new byte[1000])));
-        state.beginFlush().run();
+        state.flush();
         var blobs = STORE.resolve(BlobBackend.BLOBS);
         var file = blobs.resolve(disk.list(blobs).getFirst());
         disk.flipBit(file, 100, 0);
 
         assertThrows(DamagedRecordException.class, () -> apply(state, put("a"), put("b").setIgnoreValue(true)));
 
-        assertNull(state.store().index().historyOf(ByteString.copyFromUtf8("a")));
+        assertNull(state.view().store().index().historyOf(ByteString.copyFromUtf8("a")));
 
         disk.flipBit(file, 100, 0);
         apply(state, put("a"), put("b").setIgnoreValue(true));
-        assertFalse(state.isCorrupt());
-        assertEquals(3, state.store().revision());
+        assertFalse(state.view().isCorrupt());
+        assertEquals(3, state.view().store().revision());
         state.close();
     }
 }

@@ -40,7 +40,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -145,43 +144,43 @@ class InstalledStoreTest {
                 var loaded = received(behind, snapshot);
                 assertEquals(snapshotIndex, loaded.snapshotMetadata().index());
                 assertEquals(snapshot.metadata(), loaded.snapshotMetadata());
-                long puts = behind.store().operations().get(Count.PUTS);
+                long puts = behind.view().store().operations().get(Count.PUTS);
                 behind.install(loaded).close();
-                assertEquals(puts, behind.store().operations().get(Count.PUTS));
+                assertEquals(puts, behind.view().store().operations().get(Count.PUTS));
             }
-            assertEquals(snapshotIndex, behind.appliedIndex());
+            assertEquals(snapshotIndex, behind.view().appliedIndex());
             leader.log.subList(snapshotIndex, leader.log.size()).forEach(behind::apply);
-            assertEqualStates(leader.machine.state(), behind);
+            assertEqualStates(leader.machine.writer(), behind);
         }
     }
 
     private static void assertEqualStates(StateMachine one, StateMachine other) {
         assertEquals(one.snapshotMetadata(), other.snapshotMetadata());
-        assertEquals(one.members().all(), other.members().all());
-        assertEquals(one.alarms().active(AlarmType.NONE), other.alarms().active(AlarmType.NONE));
-        assertEquals(one.leases().all(), other.leases().all());
-        for (var lease : one.leases().all()) {
+        assertEquals(one.view().members().all(), other.view().members().all());
+        assertEquals(one.view().alarms().active(AlarmType.NONE), other.view().alarms().active(AlarmType.NONE));
+        assertEquals(one.view().leases().all(), other.view().leases().all());
+        for (var lease : one.view().leases().all()) {
             assertEquals(
-                    new HashSet<>(StateMachineFixture.keysOf(one.leases(), lease.leaseId())),
-                    new HashSet<>(StateMachineFixture.keysOf(other.leases(), lease.leaseId())));
+                    new HashSet<>(StateMachineFixture.keysOf(one.view().leases(), lease.leaseId())),
+                    new HashSet<>(StateMachineFixture.keysOf(other.view().leases(), lease.leaseId())));
         }
-        long revision = one.store().revision();
-        assertEquals(revision, other.store().revision());
-        assertEquals(one.store().compactedRevision(), other.store().compactedRevision());
-        for (long at = Math.max(1, one.store().compactedRevision()); at <= revision; at++) {
+        long revision = one.view().store().revision();
+        assertEquals(revision, other.view().store().revision());
+        assertEquals(one.view().store().compactedRevision(), other.view().store().compactedRevision());
+        for (long at = Math.max(1, one.view().store().compactedRevision()); at <= revision; at++) {
             var hash = hashKv(one, at);
             var otherHash = hashKv(other, at);
             // A state machine that ran the compaction returns the hash computed before it (spec FM-76).
             if (hash.getCompactRevision() == otherHash.getCompactRevision()) assertEquals(hash, otherHash);
-            else assertEquals(one.store().compactedRevision(), at);
+            else assertEquals(one.view().store().compactedRevision(), at);
             var all = KeyRange.of(TestRequests.bytes("a"), TestRequests.OPEN_END);
-            assertEquals(RangeResult.read(one.store(), all, at, 0), RangeResult.read(other.store(), all, at, 0));
+            assertEquals(RangeResult.read(one.view().store(), all, at, 0), RangeResult.read(other.view().store(), all, at, 0));
         }
     }
 
     private static HashKVResponse hashKv(StateMachine state, long revision) {
         var request = HashKVRequest.newBuilder().setRevision(revision).build();
-        return StateMachineFixture.ok(HashKVResponse.class, state.maintenance().hashKv(request));
+        return StateMachineFixture.ok(HashKVResponse.class, state.view().maintenance().hashKv(request));
     }
 
     @Test
@@ -191,7 +190,7 @@ class InstalledStoreTest {
         leader.some(80);
         leader.machine.flush();
         var behind = leader.behind(environment, 20);
-        var old = behind.store();
+        var old = behind.view().store();
         try (var snapshot = SnapshotEncoder.of(
                 leader.machine.state(), StateMachineFixture.CLUSTER_ID, SnapshotEncoder.CHUNK_BYTES)) {
             behind.install(received(behind, snapshot)).close();
@@ -199,7 +198,7 @@ class InstalledStoreTest {
         // A reader that holds the old store gets an exception; one that uses the state machine is unaffected.
         assertThrows(
                 BackendClosedException.class, () -> HistoryResult.read(old, 1, old.revision(), key -> true, 10, 1000));
-        assertEqualStates(leader.machine.state(), behind);
+        assertEqualStates(leader.machine.writer(), behind);
     }
 
     @Test
@@ -234,15 +233,15 @@ class InstalledStoreTest {
         try (var sender = StateMachine.open(backend, real, StateMachineFixture.OPTIONS, StateMachineFixture.HEADERS);
                 var receiver = leader.behind(real, 10)) {
             leader.log.forEach(sender::apply);
-            Objects.requireNonNull(sender.beginFlush()).run();
-            sender.store().checkpoint().saveBeforeClose();
+            sender.flush();
+            sender.view().store().checkpoint().saveBeforeClose();
             if (checkpoint == Checkpoint.DAMAGED)
                 Files.write(directory.resolve("db/checkpoint/index"), new byte[20], StandardOpenOption.WRITE);
-            try (var snapshot = SnapshotEncoder.of(sender, StateMachineFixture.CLUSTER_ID, 64)) {
+            try (var snapshot = SnapshotEncoder.of(sender.view(), StateMachineFixture.CLUSTER_ID, 64)) {
                 receiver.install(received(directories, receiver, snapshot)).close();
             }
             assertEquals(
-                    checkpoint == Checkpoint.SENT, receiver.store().checkpoint().wasLoaded());
+                    checkpoint == Checkpoint.SENT, receiver.view().store().checkpoint().wasLoaded());
             assertEqualStates(sender, receiver);
         }
     }

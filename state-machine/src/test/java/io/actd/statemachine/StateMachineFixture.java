@@ -64,7 +64,7 @@ public final class StateMachineFixture implements AutoCloseable {
     private final StateMachine.Options options;
     private final List<Entry> log = new ArrayList<>();
     private final List<ApplyResult> results = new ArrayList<>();
-    private StateMachine state;
+    private StateMachine machine; private StateView state;
 
     public StateMachineFixture(StateExtension... extensions) {
         this(OPTIONS.with(List.of(extensions)));
@@ -72,7 +72,7 @@ public final class StateMachineFixture implements AutoCloseable {
 
     public StateMachineFixture(StateMachine.Options options) {
         this.options = options;
-        this.state = open();
+        this.machine = open(); this.state = machine.view();
     }
 
     /** A disk that fails on any use, because everything must be stored through the backend. */
@@ -89,7 +89,9 @@ public final class StateMachineFixture implements AutoCloseable {
         return StateMachine.open(new BufferedBackend(backend, environment.failpoints()), environment, options, HEADERS);
     }
 
-    public StateMachine state() {
+    public StateMachine writer() { return machine; }
+
+public StateView state() {
         return state;
     }
 
@@ -106,7 +108,7 @@ public final class StateMachineFixture implements AutoCloseable {
     public ApplyResult apply(Entry.Type type, Payload payload) {
         var entry = new Entry(1, log.size() + 1, type, payload);
         log.add(entry);
-        var applied = withKeyValues(state.apply(entry));
+        var applied = withKeyValues(machine.apply(entry));
         results.add(applied);
         return applied;
     }
@@ -130,7 +132,7 @@ public final class StateMachineFixture implements AutoCloseable {
                 applied.events(),
                 applied.leaseChanges(),
                 applied.compacted(),
-                applied.op());
+                applied.command());
     }
 
     /**
@@ -241,8 +243,7 @@ public final class StateMachineFixture implements AutoCloseable {
     }
 
     public void flush() {
-        var flush = state.beginFlush();
-        if (flush != null) flush.run();
+        machine.flush();
     }
 
     /** Runs the physical part of accepted compactions, as the applier would after a flush. */
@@ -258,11 +259,11 @@ public final class StateMachineFixture implements AutoCloseable {
     /** Loses the unflushed state, reopens, and replays the rest of the log. Returns the results of the replay. */
     public List<ApplyResult> crash() {
         backend.crash();
-        state = open();
+        machine = open(); state = machine.view();
         var repeated = new ArrayList<ApplyResult>();
         for (Entry entry : log.subList((int) state.appliedIndex(), log.size())) {
             // Entries come back from the log as bytes.
-            repeated.add(withKeyValues(state.apply(new Entry(
+            repeated.add(withKeyValues(machine.apply(new Entry(
                     entry.term(),
                     entry.index(),
                     entry.type(),
@@ -273,13 +274,12 @@ public final class StateMachineFixture implements AutoCloseable {
 
     /** Closes and opens again. */
     public void reopen() {
-        state.close();
-        backend.reopen();
-        state = open();
+        machine.flush(); machine.close(); backend.reopen();
+        machine = open(); state = machine.view();
     }
 
     @Override
     public void close() {
-        state.close();
+        machine.close();
     }
 }

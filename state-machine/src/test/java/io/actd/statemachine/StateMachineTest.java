@@ -58,7 +58,7 @@ class StateMachineTest {
     void closed_readsAreRejected() {
         machine.apply(command().setPut(put("k", "v")));
         machine.reopen(); // empties the record cache
-        machine.state().close();
+        machine.writer().close();
         assertThrows(BackendClosedException.class, () -> Operations.read(machine.state(), new Range(get("k").build())));
         assertThrows(
                 BackendClosedException.class,
@@ -81,7 +81,7 @@ class StateMachineTest {
     @Test
     void entryOutOfOrder_violatesAnInvariant() {
         var entry = new Entry(1, 2, Entry.Type.NORMAL, Payload.EMPTY);
-        assertThrows(Invariant.ViolationError.class, () -> machine.state().apply(entry));
+        assertThrows(Invariant.ViolationError.class, () -> machine.writer().apply(entry));
     }
 
     @Test
@@ -99,10 +99,10 @@ class StateMachineTest {
 
     @Test
     void nothingNewApplied_noFlushBegins() { // spec FM-68
-        assertNull(machine.state().beginFlush());
+        assertNull(machine.writer().beginFlush(() -> true));
         machine.put("a", "1");
         machine.flush();
-        assertNull(machine.state().beginFlush());
+        assertNull(machine.writer().beginFlush(() -> true));
         machine.crash();
         assertEquals(1, machine.state().appliedIndex());
     }
@@ -178,7 +178,7 @@ class StateMachineTest {
                 long revision = machine.state().store().revision();
                 var leases = machine.state().leases().all();
                 if (commands.below(2) == 0)
-                    machine.state().beginFlush(); // a flush batch that never reaches the backend
+                    machine.writer().beginFlush(() -> true); // a flush batch that never reaches the backend
                 var repeated = machine.crash();
                 var at = "seed " + seed + " step " + step;
                 var results = machine.results();

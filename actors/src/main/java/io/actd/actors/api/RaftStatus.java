@@ -9,10 +9,11 @@ import io.actd.raft.Effect.RoleName;
  * @param leader id of the leader, 0 if none is known
  * @param term current term
  * @param commitIndex highest index known to be committed
+ * @param persistedIndex highest index that is both committed and durable in this member's WAL (ADR 24)
  */
-public record RaftStatus(RoleName role, long leader, long term, long commitIndex) {
-    /** The status until the WAL is recovered. */
-    public static final RaftStatus STARTING = new RaftStatus(RoleName.FOLLOWER, 0, 0, 0);
+public record RaftStatus(RoleName role, long leader, long term, long commitIndex, long persistedIndex) {
+    /** The status until the WAL is recovered. No entry is applied until then, so nothing needs to wait for the WAL. */
+    public static final RaftStatus STARTING = new RaftStatus(RoleName.FOLLOWER, 0, 0, 0, Long.MAX_VALUE);
 
     /** Returns whether this member believes that it is the leader; a later term may already exist. */
     public boolean isLeader() {

@@ -3,7 +3,7 @@ package io.actd.actors.api;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.ResponseHeader;
-import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.Done;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Gives access to the member's IDs, its Raft status and its applied state. Thread-safe. */
 public interface ReadApi {
     /** Returns the applied state: serializable reads may use it at any time. */
-    StateMachine state();
+    StateView state();
 
     /**
      * Runs the task once everything committed before this call is applied locally (spec RG-1, RG-3). The task is

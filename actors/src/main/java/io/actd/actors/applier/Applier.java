@@ -12,12 +12,15 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.api.InternalRaftRequest.CommandCase;
 import io.actd.raft.Entry;
 import io.actd.raft.Membership;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.raft.invariant.Invariant;
 import io.actd.statemachine.ApplyResult;
+import io.actd.statemachine.Commands;
 import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import io.actd.statemachine.lease.LeaseChange;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -142,7 +145,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
 
     private final ApplierDependencies dependencies;
     private final ActorRef<Report> owner;
-    private final StateMachine state;
+    private final StateMachine machine; private final StateView state;
     private final PendingResponses pending;
     private final Clock clock;
     private final MemoryBudgets memory;
@@ -152,7 +155,6 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     private final ArrayDeque<Entry> committed = new ArrayDeque<>();
     private final ArrayDeque<ReadAt> waitingReads = new ArrayDeque<>();
 
-    private Membership membership;
 
     /** Term of the last entry applied. */
     private long term;
@@ -171,12 +173,11 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
         super(context, timers);
         this.dependencies = dependencies;
         this.owner = owner;
-        this.state = dependencies.state();
+        this.machine = dependencies.machine(); this.state = machine.view();
         this.pending = dependencies.pending();
         this.clock = dependencies.environment().clock();
         this.memory = dependencies.environment().memory();
         this.unflushed = memory.of(LogMemory.UNFLUSHED);
-        this.membership = state.membership();
         this.term = state.appliedTerm();
         this.flusher = dependencies.flusher();
         this.flushed = context.messageAdapter(StoreFlusher.Flushed.class, done -> new StoreFlushed(done.snapshot()));
@@ -265,7 +266,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     }
 
     private void recordMemory() {
-        unflushed.setUsedBytes(state.bufferedBytes());
+        unflushed.setUsedBytes(state.store().backend().bufferedBytes());
         memory.onStateChanged();
     }
 
@@ -322,7 +323,6 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
             // A compaction begins after the next flush, and a new member needs a snapshot that lists it.
             flushDue |= applied.compacted() || changed != null;
         }
-        if (changed != null) membership = changed;
         if (!events.isEmpty()) dependencies.watchHub().tell(new WatchHub.Published(events));
         if (state.store().compactedRevision() > compactedBefore)
             dependencies.watchHub().tell(new WatchHub.Compacted());
@@ -337,11 +337,11 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
 
     private ApplyResult apply(Entry entry) {
         var members = entry.type() == Entry.Type.CONF_CHANGE ? state.members().all() : null;
-        var applied = state.apply(entry);
+        var applied = machine.apply(entry);
         var listener = dependencies.listener();
         if (members != null) listener.onEvent(new MemberEvent.ConfChangeApplied(entry, members));
         else if (applied.compacted()) listener.onEvent(new MemberEvent.Compacted(entry));
-        else if (applied.op().equals("Alarm")) listener.onEvent(new MemberEvent.AlarmApplied(entry));
+        else if (applied.command() == CommandCase.ALARM) listener.onEvent(new MemberEvent.AlarmApplied(entry));
         return applied;
     }
 
@@ -359,17 +359,16 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     }
 
     private void recordLatency(ApplyResult applied, long applyNanos) {
-        if (!applied.op().isEmpty())
-            dependencies.metrics().applied(applied.op(), !(applied.outcome() instanceof Outcome.Failure), applyNanos);
+        if (applied.command() != CommandCase.COMMAND_NOT_SET)
+            dependencies.metrics().applied(Commands.name(applied.command()), !(applied.outcome() instanceof Outcome.Failure), applyNanos);
     }
 
     private void onInstall(ReceivedSnapshot snapshot) {
         committed.clear();
         timers.cancel(new Retry());
         boolean wasCorrupt = state.isCorrupt();
-        var replaced = state.install(snapshot.state());
+        var replaced = machine.install(snapshot.state());
         dependencies.listener().onEvent(new MemberEvent.SnapshotInstalled(wasCorrupt));
-        membership = state.membership();
         term = state.appliedTerm();
         if (flush instanceof Held) flush = new Idle();
         // The flusher first finishes any flush in progress, which still writes to the replaced store.
@@ -377,7 +376,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
         if (fault == null) dependencies.onStoreChanged().accept(null);
         else setFault(null);
         dependencies.watchHub().tell(new WatchHub.Restored(state.store().revision()));
-        owner.tell(new AppliedTo(state.appliedIndex(), membership));
+        owner.tell(new AppliedTo(state.appliedIndex(), state.membership()));
         respondFromSnapshot();
         releaseReads();
         log.atInfo().addKeyValue("snapshot-index", state.appliedIndex()).log("applied snapshot"); // spec OP-89
@@ -392,7 +391,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
         List<Long> unanswered = new ArrayList<>();
         for (long requestId : pending.disableRetriesUpTo(term)) {
             var command = pending.command(requestId);
-            var result = command == null ? null : state.keptResult(command);
+            var result = command == null ? null : machine.keptResult(command);
             if (result == null) unanswered.add(requestId);
             else prepareResponse(result, 0, completions);
         }
@@ -442,7 +441,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     private void flushIfDue() {
         if (flush instanceof Held held && held.flush().batch().isCanceled()) flush = beginFlush(true);
         else if (flush instanceof Idle && (flushDue || unflushed.usedBytes() > FLUSH_BYTES)) flush = beginFlush(false);
-        if (flush instanceof Held held && held.flush().snapshot().index() <= state.persistedIndex()) {
+        if (flush instanceof Held held && isPersisted(held.flush().snapshot())) {
             flusher.tell(held.flush());
             dependencies.flushTimer().start();
             flush = new Writing();
@@ -451,10 +450,11 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
 
     private FlushState beginFlush(boolean pausesApplying) {
         flushDue = false;
-        var batch = state.beginFlush();
-        if (batch == null) return new Idle();
-        var applied = new SnapshotMetadata(state.appliedIndex(), state.appliedTerm(), membership);
-        if (applied.index() > state.persistedIndex()) owner.tell(new AwaitPersisted(applied.index()));
+        var applied = machine.snapshotMetadata();
+var batch = machine.beginFlush(() -> isPersisted(applied)); if (batch == null) return new Idle(); if (!isPersisted(applied)) owner.tell(new AwaitPersisted(applied.index()));
         return new Held(new StoreFlusher.Flush(batch, applied, flushed), pausesApplying);
     }
+
+    /** Returns whether the WAL durably has all entries up to this one. Thread-safe. */
+    private boolean isPersisted(SnapshotMetadata applied) { return applied.index() <= dependencies.persistedIndex().getAsLong(); }
 }

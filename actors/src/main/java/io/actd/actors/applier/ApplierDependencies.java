@@ -10,20 +10,22 @@ import io.actd.persistence.environment.Environment;
 import io.actd.statemachine.StateMachine;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The collaborators of the {@link Applier}.
  *
- * @param state the state machine, which only the applier modifies
+ * @param machine the state machine, which only the applier modifies
+ * @param persistedIndex returns that of the latest {@code RaftStatus}, beyond which nothing may be flushed
  * @param pending the local requests that wait for their entries
  * @param readExecutor runs reads whose index is applied
  * @param flushInterval see {@code MemberConfig}
  * @param onStoreChanged receives the store's fault whenever that changes or a snapshot is installed, before any waiting call continues
  */
 public record ApplierDependencies(
-        StateMachine state,
+        StateMachine machine, LongSupplier persistedIndex,
         PendingResponses pending,
         ReadExecutor readExecutor,
         ActorRef<WatchHub.Command> watchHub,

@@ -12,6 +12,7 @@ import io.actd.protocol.api.AlarmType;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.ConsistentIndex;
 import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -85,14 +86,14 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
      *
      * @param currentName the directory of the store in use
      */
-    public record Storage(StateMachine state, StoreDirectories stores, String currentName) {}
+    public record Storage(StateView state, StoreDirectories stores, String currentName) {}
 
     private static final Duration CHECKPOINT_PAUSE = Duration.ofMillis(10);
 
     /** The engine reclaims about this much by itself. */
     private static final long MAX_ENGINE_WASTE_BYTES = 32 << 20;
 
-    private final StateMachine state;
+    private final StateView state;
     private final StoreDirectories stores;
     private final CompactionPacing pacing;
     private final Clock clock;
@@ -326,10 +327,10 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
      */
     private void defragmentIfNeeded() {
         var space = state.store().space();
-        boolean outOfSpace = state.alarms().any(AlarmType.NOSPACE) || state.exceedsQuota(1);
+        boolean outOfSpace = state.alarms().any(AlarmType.NOSPACE) || state.maintenance().exceedsQuota(1);
         if (space.reclaimableBytes() > space.maxWastedBytes()) defragment(true);
         // Garbage is cheaper to keep than to free, as long as the store fills less than half of its quota.
-        else if (space.isFragmented(outOfSpace)) defragment(outOfSpace || state.exceedsQuota(space.sizeBytes()));
+        else if (space.isFragmented(outOfSpace)) defragment(outOfSpace || state.maintenance().exceedsQuota(space.sizeBytes()));
     }
 
     /**

@@ -210,7 +210,7 @@ public final class AttributePublisher extends AbstractTimerBehavior<AttributePub
     private void setVersion(ServerVersion version, boolean initial) {
         settingVersion = true;
         var request = InternalRaftRequest.newBuilder()
-                .setUnixMillis(member.state().proposalMillis(version)) // begins the map from times to revisions
+                .setUnixMillis(member.state().proposals().unixMillis(version)) // begins the map from times to revisions
                 .setClusterVersionSet(ClusterVersionSetRequest.newBuilder().setVer(version.toString()));
         var self = getContext().getSelf();
         // Only this leader may propose this version: a later leader may know more.

@@ -5,7 +5,7 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.protocol.api.Member;
-import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.List;
  */
 public final class PeerListUpdater implements Runnable {
     private final long self;
-    private final StateMachine state;
+    private final StateView state;
     private final List<Member> initialMembers;
     private final PeerTransport peers;
     private final PeerConnections connections;
@@ -26,7 +26,7 @@ public final class PeerListUpdater implements Runnable {
     /** Creates an updater that runs {@code onRemoved} when it finds this member removed. */
     public PeerListUpdater(
             MemberConfig config,
-            StateMachine state,
+            StateView state,
             PeerTransport peers,
             PeerConnections connections,
             Runnable onRemoved) {

@@ -207,7 +207,7 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
     private void onRevisions(Revisions reported) {
         var state = member.state();
         if (state.isCorrupt()) return;
-        revisions.record(member.memberId(), state.revisionSamples());
+        revisions.record(member.memberId(), state.maintenance().revisionSamples());
         revisions.record(reported.peer(), reported.byIndex());
         var mismatch = revisions.compare(member.memberId(), reported.peer(), state.membership());
         if (mismatch == null) return;
@@ -240,7 +240,7 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
     }
 
     private void markCorrupt() {
-        if (!member.state().isCorrupt()) member.state().markCorrupt("its data differs from the majority's");
+        if (!member.state().isCorrupt()) member.state().maintenance().markCorrupt("its data differs from the majority's");
     }
 
     /** Returns the CORRUPT alarms that name a replica or a removed member, if the cluster has replicas. */

@@ -120,11 +120,11 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
                 Sets.union(state.membership().voters(), state.membership().learners())) {
             if (peer == self) continue;
             var alive = PeerProto.Alive.newBuilder()
-                    .setVersion(state.serverVersion().toString())
+                    .setVersion(state.options().version().toString())
                     .addAllPeerUrls(urls)
                     .setHealth(health.setEchoNanos(delays.echoNanos(peer, now)));
             if (peer == member.status().leader() && !state.isCorrupt())
-                alive.putAllRevisions(new TreeMap<>(state.revisionSamples()));
+                alive.putAllRevisions(new TreeMap<>(state.maintenance().revisionSamples()));
             dependencies.peers().send(new PeerMessage.Alive(self, peer, alive.build()));
         }
     }

@@ -97,6 +97,6 @@ record LeaseProposer(ProposalApi log, ReadApi reads, ActorRef<Lessor.Command> le
     }
 
     private CommandPayload command(InternalRaftRequest.Builder request) {
-        return log.internalCommand(request.setUnixMillis(reads.state().proposalMillis()));
+        return log.internalCommand(request.setUnixMillis(reads.state().proposals().unixMillis()));
     }
 }

@@ -119,7 +119,7 @@ public final class SpaceMonitor {
         if (snapshotBytes > 0) problems.add(Problem.NO_ROOM_FOR_SNAPSHOT);
         if (freeHeapBytes < 0) problems.add(Problem.LOW_HEAP);
         if (freeHeapBytes < -heap.limitBytes() / OVERDRAFT_DIVISOR) problems.add(Problem.FULL_HEAP);
-        if (member.state().exceedsQuota(1)) problems.add(Problem.QUOTA);
+        if (member.state().maintenance().exceedsQuota(1)) problems.add(Problem.QUOTA);
         boolean hasRoom = freeHeapBytes >= heap.limitBytes() / SPARE_DIVISOR && quotaHasRoom();
         return new Measurement.Space(problems, Math.max(disk.missingFor(0), snapshotBytes), hasRoom);
     }

@@ -138,7 +138,7 @@ final class RaftDriver {
             case RaftNode.FromApplier(Applier.StoreDurable durable) -> onStoreDurable(durable.snapshot());
             case RaftNode.FromApplier(Applier.AwaitPersisted(long index)) -> {
                 awaitedIndex = index;
-                publishPersistedIndex();
+                notifyIfPersisted();
             }
             case RaftNode.FromApplier(Applier.ResponsesMayBeLost(var ids)) -> requests.onResponsesMayBeLost(ids);
             case RaftNode.FromApplier(Applier.IndexReleased released) -> installer.open();
@@ -156,7 +156,7 @@ final class RaftDriver {
         var results = raft().on(event);
         // Publish first: this member must know its new status before its peers do.
         publishStatus(raft());
-        publishPersistedIndex();
+        notifyIfPersisted();
         if (status().role() != before.role() || status().term() != before.term()) changeRole(before);
         for (var effect : results) role.execute(effect);
         wal.writeNext();
@@ -166,8 +166,8 @@ final class RaftDriver {
         boolean newTerm = core.currentTerm() != status.term();
         boolean newRole = newTerm || core.role() != status.role();
         boolean newLeader = newTerm || core.leader() != status.leader();
-        if (!newRole && !newLeader && core.commitIndex() == status.commitIndex()) return;
-        status = new RaftStatus(core.role(), core.leader(), core.currentTerm(), core.commitIndex());
+        if (!newRole && !newLeader && core.commitIndex() == status.commitIndex() && core.persistedIndex() == status.persistedIndex()) return;
+        status = new RaftStatus(core.role(), core.leader(), core.currentTerm(), core.commitIndex(), core.persistedIndex());
         if (newRole) logRole();
         dependencies.onStatus().accept(status);
         if (newLeader && status.hasLeader()) requests.onLeaderElected();
@@ -191,10 +191,8 @@ final class RaftDriver {
         };
     }
 
-    private void publishPersistedIndex() {
-        long index = raft().persistedIndex();
-        if (index != dependencies.state().persistedIndex()) dependencies.state().setPersistedIndex(index);
-        if (index < awaitedIndex) return;
+    private void notifyIfPersisted() {
+        if (status.persistedIndex() < awaitedIndex) return;
         awaitedIndex = Long.MAX_VALUE;
         applier.tell(new Applier.Persisted());
     }

@@ -15,7 +15,7 @@ import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.wal.WalReader;
 import io.actd.persistence.environment.Environment;
 import io.actd.raft.RaftConfig;
-import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -47,8 +47,8 @@ public record RaftNodeDependencies(
         return raft.self();
     }
 
-    StateMachine state() {
-        return applier.state();
+    StateView state() {
+        return applier.machine().view();
     }
 
     PendingResponses pending() {

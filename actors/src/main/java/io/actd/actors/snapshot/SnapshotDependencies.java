@@ -11,7 +11,7 @@ import io.actd.statemachine.snapshot.StoreDirectories;
 public record SnapshotDependencies(
         PeerIdentity self,
         PeerTransport peers,
-        StateMachine state,
+        StateMachine machine,
         StoreDirectories stores,
         SnapshotRoom room,
         Environment environment,

@@ -162,7 +162,7 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
     }
 
     private boolean isApplied(SnapshotMetadata metadata) {
-        return metadata.index() <= dependencies.state().appliedIndex();
+        return metadata.index() <= dependencies.machine().view().appliedIndex();
     }
 
     private void begin(SnapshotChunk first) {
@@ -302,7 +302,7 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
             open.replyTo().tell(new Unavailable(metadata));
             return;
         }
-        if (dependencies.state().mustReleaseIndex()) {
+        if (dependencies.machine().mustReleaseIndex()) {
             open.replyTo().tell(new NeedsMemory(metadata));
             return;
         }
@@ -321,7 +321,7 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
     private @Nullable ReceivedSnapshot load(SnapshotMetadata metadata, Backend backend) {
         try {
             var loaded = dependencies
-                    .state()
+                    .machine()
                     .load(new BufferedBackend(
                             backend, dependencies.environment().failpoints()));
             if (loaded.snapshotMetadata().id().equals(metadata.id()))
@@ -331,7 +331,7 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
             getContext().getLog().error("failed to load received snapshot at index {}", metadata.index(), e);
         }
         deletePendingUpTo(Long.MAX_VALUE);
-        if (dependencies.state().awaitsInstall())
+        if (dependencies.machine().view().store().isIndexReleased())
             throw new IllegalStateException(
                     "the snapshot cannot be loaded, and only a restart can reload the local store");
         return null;
@@ -346,7 +346,7 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
             deletePendingUpTo(
                     dependencies.room().measure().spareBytes() < 0
                             ? Long.MAX_VALUE
-                            : dependencies.state().appliedIndex());
+                            : dependencies.machine().view().appliedIndex());
         if (now() - lastChunkNanos > dependencies.settings().idleTimeout().toNanos()) {
             // No delayed chunk can arrive by now, and a leader whose clock was set back must eventually be accepted
             // again.

@@ -101,11 +101,11 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
         this.peer = peer;
         this.transferId = transferId;
         this.owner = owner;
-        this.encoder = SnapshotEncoder.of(source.state(), source.self().clusterId(), settings.chunkBytes());
+        this.encoder = SnapshotEncoder.of(source.machine().view(), source.self().clusterId(), settings.chunkBytes());
         this.pacer = pacer;
         long windowBytes = source.environment().memory().of(LogMemory.UNSENT).limitBytes() / WINDOWS_IN_BUDGET;
         this.maxWindowChunks = Math.clamp(windowBytes / settings.chunkBytes(), 1, settings.windowChunks());
-        this.storeBytes = source.state().maintenance().dbSizeInUseBytes();
+        this.storeBytes = source.machine().view().maintenance().dbSizeInUseBytes();
         this.progress = new ProgressReporter(
                 source.environment().clock(),
                 "sending database snapshot",

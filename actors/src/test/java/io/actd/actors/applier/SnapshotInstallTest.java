@@ -93,12 +93,11 @@ class SnapshotInstallTest {
         stores = new StoreDirectories(BackendFactory.NATIVE, environment, snap);
         state = state(new BufferedBackend(stores.open("db").backend(), environment.failpoints()));
         var pacing = new StoreFlusher.CompactionPacing(100, Duration.ofMillis(1));
-        var files = new StoreFlusher.Storage(state, stores, "db");
+        var files = new StoreFlusher.Storage(state.view(), stores, "db");
         var flusher = kit.spawn(
                 StoreFlusher.create(files, pacing, Clock.system(), MemberMetrics.NONE), StoreFlusher.DISPATCHER);
         applier = kit.spawn(Applier.create(
-                new ApplierDependencies(
-                        state,
+                new ApplierDependencies(state, () -> Long.MAX_VALUE,
                         new PendingResponses(100, environment.memory()),
                         new ReadExecutor(Runnable::run),
                         hub.ref(),
@@ -143,7 +142,7 @@ class SnapshotInstallTest {
     }
 
     private void applyTo(int index) {
-        applier.tell(new Applier.Apply(List.copyOf(log.subList((int) state.appliedIndex(), index))));
+        applier.tell(new Applier.Apply(List.copyOf(log.subList((int) state.view().appliedIndex(), index))));
         awaitApplied(index);
     }
 
@@ -171,10 +170,9 @@ class SnapshotInstallTest {
     }
 
     private StoreDirectories.OpenStore receivedStore() {
-        var flush = leader.beginFlush();
-        if (flush != null) flush.run();
-        leader.store().checkpoint().saveBeforeClose();
-        try (var encoder = SnapshotEncoder.of(leader, 9, SnapshotEncoder.CHUNK_BYTES)) {
+        leader.flush();
+        leader.view().store().checkpoint().saveBeforeClose();
+        try (var encoder = SnapshotEncoder.of(leader.view(), 9, SnapshotEncoder.CHUNK_BYTES)) {
             try (var restorer = stores.newRestorer(9, encoder.metadata())) {
                 SnapshotEncoder.Chunk chunk;
                 do {
@@ -191,7 +189,7 @@ class SnapshotInstallTest {
                 .setKey(ByteString.copyFromUtf8("k"))
                 .setRangeEnd(ByteString.copyFromUtf8("l"))
                 .build();
-        var ok = assertInstanceOf(Outcome.Success.class, Operations.read(state, new Range(all)));
+        var ok = assertInstanceOf(Outcome.Success.class, Operations.read(state.view(), new Range(all)));
         return assertInstanceOf(RangeResponse.class, ok.response());
     }
 
@@ -221,7 +219,7 @@ class SnapshotInstallTest {
         applier.tell(new Applier.Install(received()));
         awaitApplied(100);
         done.orTimeout(60, TimeUnit.SECONDS).join();
-        assertEquals(leader.store().revision(), state.store().revision());
+        assertEquals(leader.view().store().revision(), state.view().store().revision());
         hub.fishForMessage(
                 Duration.ofSeconds(10),
                 message -> message.equals(new WatchHub.Restored(101))
@@ -236,7 +234,7 @@ class SnapshotInstallTest {
     }
 
     private static Outcome hashKv(StateMachine state) {
-        return state.maintenance().hashKv(HashKVRequest.getDefaultInstance());
+        return state.view().maintenance().hashKv(HashKVRequest.getDefaultInstance());
     }
 
     @Test
@@ -247,7 +245,7 @@ class SnapshotInstallTest {
         assertEquals(20, range().getCount());
         for (int i = 0; i < 40; i++) write("long".repeat(1000) + i + "key".repeat(1000));
         applyTo(60);
-        var old = state.store();
+        var old = state.view().store();
         write(40);
         var snapshot = received();
         assertTrue(old.indexBytes() < 1000);
@@ -304,9 +302,9 @@ class SnapshotInstallTest {
         }
         state.install(state.load(new BufferedBackend(store.backend(), environment.failpoints())))
                 .close();
-        assertEquals(30, state.store().keyCount());
+        assertEquals(30, state.view().store().keyCount());
         assertEquals(
-                leader.store().space().sizeInUseBytes(), state.store().space().sizeInUseBytes());
+                leader.view().store().space().sizeInUseBytes(), state.view().store().space().sizeInUseBytes());
         leader.close();
     }
 
@@ -314,7 +312,7 @@ class SnapshotInstallTest {
     void cursorOpenDuringInstall_keepsOldStoreUntilClosed() {
         write(100);
         applyTo(20);
-        try (var view = state.maintenance().flushedView();
+        try (var view = state.view().maintenance().flushedView();
                 var records = view.scan(Bucket.KEY, new byte[0], null)) {
             applier.tell(new Applier.Install(received()));
             awaitApplied(100);
@@ -358,7 +356,7 @@ class SnapshotInstallTest {
     void readFromReplacedStore_throwsBackendClosed() throws IOException {
         write(60);
         applyTo(20);
-        MvccStore old = state.store();
+        MvccStore old = state.view().store();
         applier.tell(new Applier.Install(received()));
         awaitApplied(60);
         awaitDirectories(StoreDirectories.nameOf(60));

@@ -82,7 +82,7 @@ class CorruptStoreTest {
         try (var cluster = TestCluster.ofThree(dir)) {
             var member = cluster.leader();
             ok(member.put("k", "v"));
-            member.api().state().markCorrupt("a test says so");
+            member.api().state().maintenance().markCorrupt("a test says so");
             member.awaitEvents(1, MemberEvent.SnapshotInstalled.class);
             awaitRepair(member);
         }

@@ -83,7 +83,7 @@ class SlowDiskTest {
                 .thenRun(() -> records.complete(state.store().space().recordCount()));
         follower.write(100);
         assertFalse(flushed.isDone());
-        assertTrue(flushedIndex(follower) <= state.persistedIndex());
+        assertTrue(flushedIndex(follower) <= follower.api().status().persistedIndex());
 
         repaired.complete(true);
         awaitResult(flushed);

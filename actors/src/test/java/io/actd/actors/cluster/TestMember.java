@@ -456,7 +456,7 @@ public final class TestMember {
         // The second flush starts only after the first was reported, and the read completes after that report.
         for (int i = 0; i < 2; i++) {
             ok(put("flushed", "" + i));
-            TestCluster.await("flushed", () -> api().state().bufferedBytes() == 0);
+            TestCluster.await("flushed", () -> api().state().store().backend().bufferedBytes() == 0);
         }
         ok(get("flushed"));
     }

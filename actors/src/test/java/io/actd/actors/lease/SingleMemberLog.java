@@ -35,6 +35,7 @@ import io.actd.raft.Entry;
 import io.actd.raft.Payload;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.statemachine.lease.LeaseChange;
 import java.lang.reflect.InvocationHandler;
@@ -63,13 +64,13 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     private static final long MEMBER = 7;
     private static final long CLUSTER = 9;
 
-    private final StateMachine state;
+    private final StateMachine machine; private final StateView state;
     private final PeerConnections connections = new PeerConnections(Clock.system(), Duration.ofSeconds(2));
     private final AtomicLong requestIds = new AtomicLong(100);
     private final List<InternalRaftRequest> proposed = new ArrayList<>();
     private final Deque<Runnable> heldProposals = new ArrayDeque<>();
     private final Deque<ReadTask> heldReads = new ArrayDeque<>();
-    private volatile RaftStatus status = new RaftStatus(RoleName.FOLLOWER, 0, 1, 0);
+    private volatile RaftStatus status = new RaftStatus(RoleName.FOLLOWER, 0, 1, 0, Long.MAX_VALUE);
     private volatile Consumer<List<LeaseChange>> onChanges = changes -> {};
     private @Nullable EtcdError proposalError;
     private @Nullable EtcdError readError;
@@ -87,8 +88,8 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
         var failpoints = new Failpoints();
         var environment = new Environment(Clock.system(), noDisk(), new SplittableRandom(1), failpoints);
         memory = environment.memory();
-        state = StateMachine.open(
-                new BufferedBackend(engine, failpoints), environment, StateMachine.Options.DEFAULTS, this::header);
+        machine = StateMachine.open(
+                new BufferedBackend(engine, failpoints), environment, StateMachine.Options.DEFAULTS, this::header); state = machine.view();
         index = state.appliedIndex();
     }
 
@@ -107,16 +108,16 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     public void lead(long term) {
-        status = new RaftStatus(RoleName.LEADER, MEMBER, term, 0);
+        status = new RaftStatus(RoleName.LEADER, MEMBER, term, 0, Long.MAX_VALUE);
     }
 
     /** Makes this member the leader while the next entry is committed but not applied yet. */
     void leadAhead(long term) {
-        status = new RaftStatus(RoleName.LEADER, MEMBER, term, index + 1);
+        status = new RaftStatus(RoleName.LEADER, MEMBER, term, index + 1, Long.MAX_VALUE);
     }
 
     public void follow(long leader, long term) {
-        status = new RaftStatus(RoleName.FOLLOWER, leader, term, 0);
+        status = new RaftStatus(RoleName.FOLLOWER, leader, term, 0, Long.MAX_VALUE);
     }
 
     public synchronized void rejectProposals(@Nullable EtcdError error) {
@@ -174,8 +175,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
 
     /** Makes everything applied so far durable in the backend. */
     synchronized void flush() {
-        var flush = state.beginFlush();
-        if (flush != null) flush.run();
+        machine.flush();
     }
 
     /** Proposes a request like a client of this member, and waits for the outcome. */
@@ -207,18 +207,18 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
                     .addPeerURLs("http://127.0.0.1:" + id)
                     .build();
             var change = Payload.of(ConfChanges.add(nextRequestId(), voter, 0));
-            state.apply(new Entry(1, ++index, Entry.Type.CONF_CHANGE, change));
+            machine.apply(new Entry(1, ++index, Entry.Type.CONF_CHANGE, change));
         }
     }
 
     /** After {@link #addVoters}: from now on only the other member votes. */
     synchronized void removeItself() {
         var change = Payload.of(ConfChanges.remove(nextRequestId(), MEMBER));
-        state.apply(new Entry(1, ++index, Entry.Type.CONF_CHANGE, change));
+        machine.apply(new Entry(1, ++index, Entry.Type.CONF_CHANGE, change));
     }
 
     private synchronized Outcome apply(CommandPayload command) {
-        var applied = state.apply(new Entry(1, ++index, Entry.Type.NORMAL, command));
+        var applied = machine.apply(new Entry(1, ++index, Entry.Type.NORMAL, command));
         if (!applied.leaseChanges().isEmpty()) onChanges.accept(applied.leaseChanges());
         var outcome = applied.outcome();
         if (outcome == null) throw new AssertionError("no outcome for " + CommandPayload.decode(command));
@@ -287,7 +287,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public StateMachine state() {
+    public StateView state() {
         return state;
     }
 
@@ -353,7 +353,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
 
     @Override
     public void close() {
-        state.close();
+        machine.flush(); machine.close();
     }
 
     @Override

@@ -243,14 +243,13 @@ final class SnapshotTransferFixture implements AutoCloseable {
                         "value ".repeat((int) (nextKey % 13)) + nextKey + " ".repeat(paddingBytes)));
         var command =
                 CommandPayload.of(InternalRaftRequest.newBuilder().setPut(put).build());
-        var entry = new Entry(1, state.appliedIndex() + 1, Entry.Type.NORMAL, command);
+        var entry = new Entry(1, state.view().appliedIndex() + 1, Entry.Type.NORMAL, command);
         state.apply(entry);
         log.add(entry);
     }
 
     static void flush(StateMachine state) {
-        var flush = state.beginFlush();
-        if (flush != null) flush.run();
+        state.flush();
     }
 
     void begin() {
@@ -316,8 +315,8 @@ final class SnapshotTransferFixture implements AutoCloseable {
         follower.install(store.state()).close();
         stores.delete("db");
         assertEquals(metadata, follower.snapshotMetadata());
-        assertEquals(leader.store().revision(), follower.store().revision());
-        assertEquals(leader.store().hashKv(0), follower.store().hashKv(0));
+        assertEquals(leader.view().store().revision(), follower.view().store().revision());
+        assertEquals(leader.view().store().hashKv(0), follower.view().store().hashKv(0));
     }
 
     SnapshotSender.Finished awaitFinished() {

@@ -175,7 +175,7 @@ final class WatchFixture implements AutoCloseable {
 
     /** Removes the revisions that the accepted compaction does not keep, unless it has to wait for a reader. */
     void removeCompacted() {
-        var flush = backend.beginFlush();
+        var flush = backend.beginFlush(() -> true);
         if (flush != null) flush.run();
         for (int steps = 0; steps < 1000; steps++) {
             var run = store.compactor().nextRunnable();

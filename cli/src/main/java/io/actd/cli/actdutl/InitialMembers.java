@@ -68,7 +68,7 @@ record InitialMembers(long self, long clusterId, List<Member> members) {
             var change = Payload.of(ConfChanges.bootstrap(member));
             state.apply(new Entry(TERM, ++index, Entry.Type.CONF_CHANGE, change));
         }
-        state.beginFlush(); // adds the record with the applied index
+        state.beginFlush(() -> false); // adds the record with the applied index
         return buffer;
     }
 }

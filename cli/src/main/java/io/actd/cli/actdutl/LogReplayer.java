@@ -16,6 +16,7 @@ import io.actd.protocol.extension.ReadLogResponse;
 import io.actd.raft.Entry;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import io.actd.statemachine.restore.StoreBuilder;
 import java.io.IOException;
 import java.util.Objects;
@@ -33,7 +34,7 @@ final class LogReplayer implements AutoCloseable {
     private static final long EXACT_REVISIONS = 3000;
 
     private final BufferedBackend backend;
-    private final StateMachine state;
+    private final StateMachine machine; private final StateView state;
     /** Null if the series has only snapshots. */
     private final @Nullable SeriesReader changes;
 
@@ -43,7 +44,7 @@ final class LogReplayer implements AutoCloseable {
     LogReplayer(BackupSeries series, SavedSnapshot snapshot, StoreBuilder store) {
         store.finish(); // writes the applied index
         this.backend = new BufferedBackend(store.flush(), DataDirBuilder.ENVIRONMENT.failpoints());
-        this.state = open(backend);
+        this.machine = open(backend); this.state = machine.view();
         this.changes = series.changes().isEmpty() ? null : series.changesAfter(snapshot);
     }
 
@@ -69,7 +70,7 @@ final class LogReplayer implements AutoCloseable {
         };
     }
 
-    StateMachine state() {
+    StateView state() {
         return state;
     }
 
@@ -139,15 +140,15 @@ final class LogReplayer implements AutoCloseable {
 
     private void apply(Entry entry, ProgressBar progress) {
         long before = state.appliedRevision();
-        state.apply(entry);
+        machine.apply(entry);
         progress.add(state.appliedRevision() - before);
-        if (state.bufferedBytes() > FLUSH_BYTES) flush(state, backend);
+        if (backend.bufferedBytes() > FLUSH_BYTES) flush(machine);
     }
 
     private void finish(RestorePoint target) {
         if (state.appliedRevision() < target.revision())
             throw CommandException.error("the backup ends before revision " + target.revision());
-        flush(state, backend);
+        flush(machine);
     }
 
     /** Returns false if the next record was saved at a time that is not accepted, or if there is none. */
@@ -159,21 +160,17 @@ final class LogReplayer implements AutoCloseable {
     }
 
     /** Writes the buffered records, and then removes those that are compacted, so that a long log does not fill the disk. */
-    static void flush(StateMachine state, BufferedBackend backend) {
-        run(state.beginFlush());
-        var store = state.store();
+    static void flush(StateMachine machine) {
+        machine.flush(); var store = machine.view().store();
         for (var compaction = store.compactor().nextRunnable();
                 compaction != null;
                 compaction = store.compactor().nextRunnable()) {
             while (compaction.step(RECORDS_PER_STEP)) {}
-            run(backend.beginFlush());
+            machine.flush();
         }
         if (store.space().isFragmented(false)) store.space().defragment(false, nanos -> {});
     }
 
-    private static void run(BufferedBackend.@Nullable Flush flush) {
-        if (flush != null) flush.run();
-    }
 
     @Override
     public void close() throws IOException {

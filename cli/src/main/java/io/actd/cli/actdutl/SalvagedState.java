@@ -18,6 +18,7 @@ import io.actd.raft.Entry;
 import io.actd.raft.Payload;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.restore.StoreBuilder;
 import java.io.IOException;
@@ -32,7 +33,7 @@ import java.util.TreeSet;
  */
 final class SalvagedState {
     private final BufferedBackend backend;
-    private final StateMachine state;
+    private final StateMachine machine; private final StateView state;
     private final RevisionCopier revisions;
     private final Set<ByteString> uncertain = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
     private boolean diverged;
@@ -41,12 +42,12 @@ final class SalvagedState {
     SalvagedState(StoreBuilder store, RevisionCopier revisions) {
         store.finish(); // writes the applied index
         this.backend = new BufferedBackend(store.flush(), ENVIRONMENT.failpoints());
-        this.state = LogReplayer.open(backend);
+        this.machine = LogReplayer.open(backend); this.state = machine.view();
         this.revisions = revisions;
         this.diverged = revisions.unnamedRevision() > 0;
     }
 
-    StateMachine state() {
+    StateView state() {
         return state;
     }
 
@@ -64,7 +65,7 @@ final class SalvagedState {
             applyNoOp(entry.term());
             return;
         }
-        var written = state.apply(entry).events();
+        var written = machine.apply(entry).events();
         if (diverged && command.getPutOptions().getSequential() && written != null)
             written.events().forEach(event -> uncertain.add(event.getKv().getKey()));
         else if (diverged && written == null && command.hasPut()) addUncertain(command); // its lease may be lost
@@ -88,7 +89,7 @@ final class SalvagedState {
     }
 
     private void applyNoOp(long term) {
-        state.apply(new Entry(term, state.appliedIndex() + 1, Entry.Type.NORMAL, Payload.EMPTY));
+        machine.apply(new Entry(term, state.appliedIndex() + 1, Entry.Type.NORMAL, Payload.EMPTY));
     }
 
     private boolean needsLostValue(InternalRaftRequest command) {
@@ -146,7 +147,7 @@ final class SalvagedState {
     /** Deletes the keys whose current value is lost, reports them and the uncertain ones, and flushes the store in at least this term. */
     void finish(long term, Salvager.Report report) throws IOException {
         applyNoOp(Math.max(1, Math.max(term, state.appliedTerm())));
-        LogReplayer.flush(state, backend);
+        LogReplayer.flush(machine);
         var store = state.store();
         var leases = LeaseTable.of(state.current());
         try (var records = backend.stored().scan(Bucket.KEY, new byte[0], null);
@@ -167,15 +168,15 @@ final class SalvagedState {
                 } else {
                     leases.grant(kv.getLease(), Salvager.NEW_LEASE_SECONDS, 0); // or a lock would be held forever
                 }
-                applyNoOp(state.appliedTerm()); // only applied entries are flushed
+                applyNoOp(state.appliedTerm()); // advances the applied revision
                 flushIfFull();
             }
         }
-        LogReplayer.flush(state, backend);
+        LogReplayer.flush(machine);
         uncertain.forEach(report::onUncertain);
     }
 
     private void flushIfFull() {
-        if (state.bufferedBytes() > LogReplayer.FLUSH_BYTES) LogReplayer.flush(state, backend);
+        if (backend.bufferedBytes() > LogReplayer.FLUSH_BYTES) LogReplayer.flush(machine);
     }
 }

@@ -202,10 +202,10 @@ class ActdutlTest {
             for (var type : alarms) {
                 command.getAlarmBuilder().setAction(AlarmAction.ACTIVATE).setAlarm(type);
                 state.apply(
-                        new Entry(1, state.appliedIndex() + 1, Entry.Type.NORMAL, CommandPayload.of(command.build())));
+                        new Entry(1, state.view().appliedIndex() + 1, Entry.Type.NORMAL, CommandPayload.of(command.build())));
             }
-            Objects.requireNonNull(state.beginFlush()).run();
-            try (var chunks = BoltSnapshot.of(state);
+            state.flush();
+            try (var chunks = BoltSnapshot.of(state.view());
                     var out = Files.newOutputStream(snapshot)) {
                 for (var chunk = chunks.next(); chunk != null; chunk = chunks.next()) out.write(chunk.bytes());
             }

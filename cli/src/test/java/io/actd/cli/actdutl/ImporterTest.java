@@ -100,9 +100,9 @@ class ImporterTest {
                 StateMachine.Options.DEFAULTS.with(Extensions.state()),
                 revision -> ResponseHeader.getDefaultInstance())) {
             assertEquals(state.snapshotMetadata(), log.snapshot());
-            assertTrue(state.appliedTerm() > 0, "the last applied entry has no term");
+            assertTrue(state.view().appliedTerm() > 0, "the last applied entry has no term");
             log.entries().forEach(state::apply);
-            assertEquals(announced, state.members().all());
+            assertEquals(announced, state.view().members().all());
         }
     }
 

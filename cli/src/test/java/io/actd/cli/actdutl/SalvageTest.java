@@ -180,7 +180,7 @@ class SalvageTest {
     void damagedValue_losesItsKeyAndNotOnlyItsLastRevision() throws Exception {
         copyFixture("auto");
         try (var state = open(old)) {
-            state.markCorrupt("a wrong checksum");
+            state.view().maintenance().markCorrupt("a wrong checksum");
         }
         damage(STORE + "blobs", "k10 of round 2", 1);
         damage(STORE + "blobs", "k20 of round 1", 1); // overwritten since
@@ -249,7 +249,7 @@ class SalvageTest {
         copyFixture("auto");
         long revision;
         try (var state = open(old)) {
-            revision = state.appliedRevision();
+            revision = state.view().appliedRevision();
         }
         var undo = UndoRequest.newBuilder().setToRevision(revision).setUnchangedSince(revision + 3);
         append(
@@ -467,18 +467,18 @@ class SalvageTest {
         var expected = new TreeMap<>(model);
         var actual = new TreeMap<String, String>();
         try (var state = open(salvaged)) {
-            for (var keys = state.store()
+            for (var keys = state.view().store()
                             .index()
                             .keys(KeyRange.of(bytes("a"), bytes("z")))
                             .ascending();
                     keys.next(); ) {
-                var kv = state.store().get(ByteString.copyFrom(keys.key()));
+                var kv = state.view().store().get(ByteString.copyFrom(keys.key()));
                 if (kv != null)
                     actual.put(kv.getKey().toStringUtf8(), kv.getValue().toStringUtf8());
             }
-            assertEquals(authEnabled, state.auth().enabled());
-            assertNotNull(state.leases().find(7));
-            assertFalse(state.isCorrupt());
+            assertEquals(authEnabled, state.view().auth().enabled());
+            assertNotNull(state.view().leases().find(7));
+            assertFalse(state.view().isCorrupt());
         }
         for (var line : result.keys) {
             var key = line.substring(line.indexOf(' ') + 1);

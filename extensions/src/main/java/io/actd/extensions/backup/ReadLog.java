@@ -40,7 +40,7 @@ public record ReadLog(ReadLogRequest request, Supplier<AppliedLog> log, Consumer
                 .read(request.getAfterIndex(), applied, revision)
                 .setHeader(member.header(member.state().appliedRevision()))
                 .build();
-        if (applied <= member.state().persistedIndex()) return CompletableFuture.completedFuture(read.get());
+        if (applied <= member.status().persistedIndex()) return CompletableFuture.completedFuture(read.get());
         // The last applied entries are not in the WAL yet. They are after a flush, which waits for the WAL.
         var flushed = member.afterFlush();
         return flushed.thenApplyAsync(

@@ -8,6 +8,7 @@ import io.actd.protocol.extension.StatusAuthenticateRequest;
 import io.actd.requests.Call;
 import io.actd.requests.TokenProvider;
 import io.actd.requests.auth.Login;
+import io.actd.statemachine.auth.SimpleTokens;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
@@ -37,7 +38,7 @@ public record StatusAuthenticate(StatusAuthenticateRequest request) implements L
                             + call.processor().passwords().newToken();
                     var user = request.getName();
                     // All tokens of a user share the name in its record, as the size of the table assumes.
-                    state.tokens()
+                    SimpleTokens.of(state.current())
                             .add(
                                     token,
                                     Objects.requireNonNull(checked.user(user)).getName());

@@ -14,7 +14,7 @@ import io.actd.requests.RpcMethod;
 import io.actd.statemachine.ApplyStep;
 import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.StateExtension;
-import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import io.actd.statemachine.Table;
 import io.actd.statemachine.operation.Command;
 import java.util.List;
@@ -66,7 +66,7 @@ public final class QuotaExtension implements Extension, StateExtension {
         setup.onOpened(member -> registerMetrics(setup.metrics(), member.api().state()));
     }
 
-    private static void registerMetrics(MetricRegistry registry, StateMachine machine) {
+    private static void registerMetrics(MetricRegistry registry, StateView machine) {
         var labels = List.of("prefix", "resource");
         registry.gauges("actd_quota_used", "Keys or bytes under a prefix that has a quota.", labels, series -> {
             forEachQuota(machine, (prefix, usage) -> {
@@ -86,7 +86,7 @@ public final class QuotaExtension implements Extension, StateExtension {
         });
     }
 
-    private static void forEachQuota(StateMachine machine, BiConsumer<String, QuotaUsage> action) {
+    private static void forEachQuota(StateView machine, BiConsumer<String, QuotaUsage> action) {
         var quotas = QuotaTable.of(machine.current());
         for (var usage : quotas.list(quotas.defaults())) {
             var prefix = TextFormat.escapeBytes(usage.getQuota().getPrefix());

@@ -8,7 +8,7 @@ import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.statemachine.ApplyStep;
 import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.StateExtension;
-import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import io.actd.statemachine.Table;
 import java.util.List;
 import java.util.Set;
@@ -44,7 +44,7 @@ public final class RequestIdExtension implements Extension, StateExtension {
         setup.onOpened(member -> registerMetrics(setup.metrics(), member.api().state()));
     }
 
-    private static void registerMetrics(MetricRegistry registry, StateMachine machine) {
+    private static void registerMetrics(MetricRegistry registry, StateView machine) {
         registry.gauge("actd_request_id_table_bytes", "Size of the results that are kept for retries.", () ->
                 (double) RequestTable.of(machine.current()).sizeBytes());
         registry.counter(

@@ -6,7 +6,7 @@ import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.TransferReason;
 import io.actd.protocol.extension.ClusterEvent;
 import io.actd.protocol.extension.ClusterEvent.Kind;
-import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * transfer or a timeout. Only the former leader knows the reason for a transfer, so its event takes precedence. Thread-safe.
  */
 final class ElectionRecorder {
-    private final StateMachine state;
+    private final StateView state;
     private final RecentHistory history;
 
     /** The latest status that had a leader. */
@@ -30,7 +30,7 @@ final class ElectionRecorder {
 
     private @Nullable ClusterEvent handover;
 
-    ElectionRecorder(StateMachine state, RecentHistory history) {
+    ElectionRecorder(StateView state, RecentHistory history) {
         this.state = state;
         this.history = history;
     }

@@ -17,7 +17,7 @@ import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.raft.Entry;
 import io.actd.statemachine.CommandPayload;
-import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.statemachine.operation.AuthInfo;
 import java.util.List;
@@ -31,7 +31,7 @@ final class EventRecorder {
     private static final String DAMAGE = "its disk returned wrong data or an error";
     private static final int MAX_NAME_CHARS = 64;
 
-    private final StateMachine state;
+    private final StateView state;
     private final MemoryBudgets memory;
     private final RecentHistory history;
     private final ElectionRecorder elections;
@@ -140,7 +140,7 @@ final class EventRecorder {
 
     /** Guesses the cause of this member's NOSPACE alarm. The write that did not fit is unknown, so 90 % of a limit counts as full. */
     private String shortage() {
-        if (state.exceedsQuota(1 + state.store().space().sizeBytes() / 10))
+        if (state.maintenance().exceedsQuota(1 + state.store().space().sizeBytes() / 10))
             return "its store had reached the space quota";
         var heap = memory.of(MemoryBudgets.Budget.STATE);
         return heap.usedBytes() > heap.limitBytes() * 0.9
@@ -252,7 +252,7 @@ final class EventRecorder {
         return ClusterEvent.newBuilder().setKind(kind).setSummary(summary).setCause(cause);
     }
 
-    static String name(StateMachine applied, long id) {
+    static String name(StateView applied, long id) {
         var found = applied.members().find(id);
         return found == null ? MemberIds.hex(id) : name(found);
     }

@@ -13,7 +13,7 @@ class DoctorExtensionTest {
     @Test
     void storeIsCorrupt_clusterStatusSaysSo(@TempDir Path dir) throws Exception {
         try (var server = ExtensionServer.start(dir, new DoctorExtension())) {
-            server.member().state().markCorrupt("a test says so");
+            server.member().state().maintenance().markCorrupt("a test says so");
             var status = ExtensionGrpc.newBlockingStub(server.channel())
                     .clusterStatus(ClusterStatusRequest.getDefaultInstance());
             assertEquals("its store is corrupt", status.getMembers(0).getProblem());

@@ -239,7 +239,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(
-                        ".*\\.(MvccStore|StateMachine|ReadApi|ProposalApi)|io\\.actd\\.(statemachine\\.range|persistence\\.backend)\\..*")
+                        ".*\\.(MvccStore|StateMachine|StateView|ReadApi|ProposalApi)|io\\.actd\\.(statemachine\\.range|persistence\\.backend)\\..*")
                 .check(SERVER);
     }
 
@@ -265,7 +265,7 @@ class ArchitectureTest {
                 .resideInAnyPackage(EXTENSIONS + ".registry.dns", EXTENSIONS + ".registry.health")
                 .should()
                 .dependOnClassesThat()
-                .haveNameMatching("io.actd.*\\.(StateMachine|State|MvccStore|WatchHub|\\w+Api)")
+                .haveNameMatching("io.actd.*\\.(StateMachine|StateView|State|MvccStore|WatchHub|\\w+Api)")
                 .check(SERVER);
     }
 

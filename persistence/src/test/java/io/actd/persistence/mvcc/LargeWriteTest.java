@@ -70,7 +70,7 @@ final class LargeWriteTest {
     }
 
     private void flush() {
-        Objects.requireNonNull(backend.beginFlush()).run();
+        Objects.requireNonNull(backend.beginFlush(() -> true)).run();
     }
 
     private void put(String key) {

@@ -80,7 +80,7 @@ public final class RecoverableStore {
     }
 
     public void beginFlush() {
-        if (flush == null) flush = backend.beginFlush();
+        if (flush == null) flush = backend.beginFlush(() -> true);
     }
 
     public void endFlush() {

@@ -67,7 +67,7 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
         var version = Objects.requireNonNullElse(member.state().members().storageVersion(), "");
 
         var snapshot = BoltSnapshot.of(member.state());
-        var readers = member.state().readers();
+        var readers = member.state().maintenance().readers();
         readers.add(snapshot);
         var progress = new ProgressReporter(
                 clock, "sending a snapshot to a client", Unit.BYTES, snapshot.sizeBytes(), log::info);

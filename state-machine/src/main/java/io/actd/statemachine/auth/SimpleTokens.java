@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.statemachine.operation.State;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -93,4 +94,7 @@ public final class SimpleTokens {
     void clear() {
         logins.clear();
     }
+
+    /** Returns the tokens of a state. */
+    public static SimpleTokens of(State state) { return state.table(AuthTable.class).tokens(); }
 }

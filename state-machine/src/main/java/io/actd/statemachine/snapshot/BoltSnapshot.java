@@ -15,7 +15,7 @@ import io.actd.persistence.mvcc.space.StoreSpace;
 import io.actd.protocol.ServerVersion;
 import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.OpenReaders;
-import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import io.actd.statemachine.cluster.EtcdRecords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +77,7 @@ public final class BoltSnapshot implements OpenReaders.Reader {
     }
 
     /** Starts a snapshot of the records that are flushed so far. It includes actd's own buckets, which etcd ignores. */
-    public static BoltSnapshot of(StateMachine state) {
+    public static BoltSnapshot of(StateView state) {
         return of(
                 state.maintenance().flushedViewWithBounds(),
                 NamedBucket.all(state.options().extensions()));

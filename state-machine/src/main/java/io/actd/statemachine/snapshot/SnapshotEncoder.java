@@ -6,7 +6,7 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.environment.Disk;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.ConsistentIndex;
-import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -75,7 +75,7 @@ public final class SnapshotEncoder implements AutoCloseable {
      * Starts a snapshot of the records that are flushed so far. They cover at least all entries that the WAL may have
      * discarded. The checkpoint of the key index follows them, so that the receiver need not read them again.
      */
-    public static SnapshotEncoder of(StateMachine state, long clusterId, int chunkBytes) {
+    public static SnapshotEncoder of(StateView state, long clusterId, int chunkBytes) {
         var checkpoint = state.store().checkpoint();
         long bytes = checkpoint.sizeBytes();
         var file = checkpoint.openFile();

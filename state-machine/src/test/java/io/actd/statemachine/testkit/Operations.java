@@ -3,7 +3,7 @@ package io.actd.statemachine.testkit;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
-import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import io.actd.statemachine.auth.AuthChecks;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Operation;
@@ -28,7 +28,7 @@ public final class Operations {
     }
 
     /** Validates and runs a query, and reads its whole response. */
-    public static Outcome read(StateMachine machine, Query query) {
+    public static Outcome read(StateView machine, Query query) {
         try {
             query.validate(new RequestLimits(1 << 20, 1000, 0));
             return Outcome.success(machine.read(state -> {
@@ -43,18 +43,18 @@ public final class Operations {
     }
 
     /** Runs a query of key-values without reading them. */
-    public static DeferredResponse locate(StateMachine machine, Query query) {
+    public static DeferredResponse locate(StateView machine, Query query) {
         return query.read(machine.current(), root(machine)).deferred();
     }
 
     /** Returns whether other requests must not queue behind the query. */
-    public static boolean isLong(StateMachine machine, Query query) {
+    public static boolean isLong(StateView machine, Query query) {
         return query.cost(machine.current()).work() != Operation.Work.LOOKUP
                 || !locate(machine, query).isSmall();
     }
 
     /** Returns all permissions. */
-    public static Permissions root(StateMachine machine) {
+    public static Permissions root(StateView machine) {
         return new AuthChecks(machine.auth(), () -> AuthInfo.MEMBER, machine.leases(), AuthChecks.Mode.FULL);
     }
 }

@@ -127,17 +127,17 @@ public abstract class RequestFuzzTarget extends FuzzTarget {
         var policy = operation.policy();
         var user = (request.flags & AS_TENANT) == 0
                 ? AuthInfo.MEMBER
-                : new AuthInfo("a", state.auth().revision());
-        var caller = new AuthChecks(state.auth(), () -> user, state.leases(), AuthChecks.Mode.FULL);
+                : new AuthInfo("a", state.view().auth().revision());
+        var caller = new AuthChecks(state.view().auth(), () -> user, state.view().leases(), AuthChecks.Mode.FULL);
         try {
             operation.validate(LIMITS);
-            if (state.auth().enabled()) operation.authorize(caller, state.current());
-            operation.cost(state.current());
+            if (state.view().auth().enabled()) operation.authorize(caller, state.view().current());
+            operation.cost(state.view().current());
             if (operation instanceof DelegatingOperation variant
                     && !(operation instanceof Query)
                     && policy.idempotence() != Operation.Idempotence.READ_ONLY) operation = variant.delegate();
             if (operation instanceof Query query) {
-                var result = query.read(state.current(), caller);
+                var result = query.read(state.view().current(), caller);
                 return Outcome.success(
                         result.deferred() == null
                                 ? result.response()
@@ -152,11 +152,11 @@ public abstract class RequestFuzzTarget extends FuzzTarget {
 
     /** Catches nothing, because any exception would stop every member. */
     private static Outcome apply(Command command, AuthInfo user, boolean withId, StateMachine state) {
-        long index = state.appliedIndex() + 1;
+        long index = state.view().appliedIndex() + 1;
         var entry = InternalRaftRequest.newBuilder().setUnixMillis(SampleState.MILLIS + 1000 * index);
         entry.getHeaderBuilder().setID(index).setUsername(user.user()).setAuthRevision(user.authRevision());
-        command.withLease(() -> index, state.options().minLeaseTtlSeconds()).encode(entry);
-        state.prepare(entry, command, withId ? RequestId.parse(SampleState.MILLIS + "-a") : null);
+        command.withLease(() -> index, state.view().options().minLeaseTtlSeconds()).encode(entry);
+        state.view().proposals().prepare(entry, command, withId ? RequestId.parse(SampleState.MILLIS + "-a") : null);
         var before = contents(state);
         var result = SampleState.apply(state, Payload.of(entry.build().toByteArray()));
         if (result.outcome() instanceof Outcome.Failure)
@@ -179,7 +179,7 @@ public abstract class RequestFuzzTarget extends FuzzTarget {
                         new AuthQuery.UserList(AuthUserListRequest.getDefaultInstance()),
                         new AuthQuery.RoleGet(
                                 AuthRoleGetRequest.newBuilder().setRole("a").build()))
-                .map(query -> Operations.read(state, query))
+                .map(query -> Operations.read(state.view(), query))
                 .toList();
     }
 }

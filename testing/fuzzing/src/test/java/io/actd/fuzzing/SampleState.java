@@ -88,16 +88,15 @@ public final class SampleState {
     }
 
     static ApplyResult apply(StateMachine state, Payload command) {
-        return state.apply(new Entry(1, state.appliedIndex() + 1, Entry.Type.NORMAL, command));
+        return state.apply(new Entry(1, state.view().appliedIndex() + 1, Entry.Type.NORMAL, command));
     }
 
     /** Also removes the compacted records. */
     static void flush(StateMachine state) {
-        var flush = state.beginFlush();
-        if (flush != null) flush.run();
-        for (var run = state.store().compactor().nextRunnable();
+        state.flush();
+        for (var run = state.view().store().compactor().nextRunnable();
                 run != null;
-                run = state.store().compactor().nextRunnable()) {
+                run = state.view().store().compactor().nextRunnable()) {
             while (run.step(100)) {}
         }
     }

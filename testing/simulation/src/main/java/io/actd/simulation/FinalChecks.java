@@ -10,7 +10,7 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.simulation.client.Client;
 import io.actd.simulation.client.Prober;
 import io.actd.simulation.cluster.Host;
-import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import io.actd.statemachine.lease.LeaseTable.LeaseInfo;
 import io.actd.statemachine.range.DeferredResponse;
 import io.actd.testkit.check.History;
@@ -108,7 +108,7 @@ final class FinalChecks {
     }
 
     /** Finds keys that outlived their lease (spec L-4). */
-    private static List<String> orphanedLeaseKeys(String name, StateMachine state) {
+    private static List<String> orphanedLeaseKeys(String name, StateView state) {
         var allKeys = RangeRequest.newBuilder().setKey(KeyRange.ZERO).setRangeEnd(KeyRange.ZERO);
         return ((RangeResponse) DeferredResponse.ofRange(state.store(), allKeys.build(), state.current()::header)
                         .readAll())

@@ -195,10 +195,6 @@ public final class BufferedBackend implements AutoCloseable {
         return stored != null ? stored : RecordBlock.read(scan(Bucket.KEY, from, to));
     }
 
-    /** Begins a flush that may run at any time. */
-    public @Nullable Flush beginFlush() {
-        return beginFlush(() -> true);
-    }
 
     /**
      * Moves everything buffered so far into a flush batch. Must be called between two commands.
@@ -231,7 +227,7 @@ public final class BufferedBackend implements AutoCloseable {
     public boolean flushAll() {
         var inFlight = buffers.flushing;
         if (inFlight != null && !inFlight.runUnlessFailed()) return false;
-        var last = beginFlush();
+        var last = beginFlush(() -> true);
         if (last != null) last.run();
         return true;
     }

@@ -77,7 +77,7 @@ final class BufferedBackendTest {
                     }
                     case 1 -> {
                         if (flush == null) {
-                            flush = backend.beginFlush();
+                            flush = backend.beginFlush(() -> true);
                         } else {
                             flush.run();
                             flush = null;
@@ -140,12 +140,12 @@ final class BufferedBackendTest {
         backend.put(Bucket.META, bytes("a"), bytes("1"));
         flush(backend);
         backend.put(Bucket.META, bytes("a"), bytes("2"));
-        var inFlight = Objects.requireNonNull(backend.beginFlush());
+        var inFlight = Objects.requireNonNull(backend.beginFlush(() -> true));
         backend.put(Bucket.META, bytes("a"), bytes("3"));
         assertTrue(backend.bufferedBytes() > 0);
         delegate.crash();
         assertArrayEquals(bytes("1"), new BufferedBackend(delegate, new Failpoints()).get(Bucket.META, bytes("a")));
-        assertThrows(IllegalStateException.class, backend::beginFlush);
+        assertThrows(IllegalStateException.class, () -> backend.beginFlush(() -> true));
         inFlight.run();
         delegate.crash();
         assertArrayEquals(bytes("2"), new BufferedBackend(delegate, new Failpoints()).get(Bucket.META, bytes("a")));
@@ -165,7 +165,7 @@ final class BufferedBackendTest {
                 assertFalse(records.next());
             }
         }
-        assertNull(backend.beginFlush());
+        assertNull(backend.beginFlush(() -> true));
         backend.close();
     }
 
@@ -222,7 +222,7 @@ final class BufferedBackendTest {
     }
 
     private static void flush(BufferedBackend backend) {
-        var flush = backend.beginFlush();
+        var flush = backend.beginFlush(() -> true);
         if (flush != null) flush.run();
     }
 

@@ -26,7 +26,7 @@ final class CompactorTest {
             txn.commit();
             assertNull(store.compact(store.revision()));
         }
-        Objects.requireNonNull(backend.beginFlush()).run();
+        Objects.requireNonNull(backend.beginFlush(() -> true)).run();
         int runs = 0;
         for (var run = store.compactor().nextRunnable();
                 run != null;

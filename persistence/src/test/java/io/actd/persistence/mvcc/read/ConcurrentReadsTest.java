@@ -82,7 +82,7 @@ final class ConcurrentReadsTest {
             assertEquals(i + 2, txn.commit());
             if (i % 50 == 49) store.compact(store.revision() - 20);
             if (nextFlush.get() == null && (!flushing || i % 7 == 0)) {
-                var flush = backend.beginFlush();
+                var flush = backend.beginFlush(() -> true);
                 flushing = flush != null;
                 nextFlush.set(flush);
             }

@@ -70,7 +70,7 @@ final class PagedRangeTest {
 
     private PhysicalCompaction compactNow() {
         assertNull(store.compact(store.revision()));
-        Objects.requireNonNull(backend.beginFlush()).run();
+        Objects.requireNonNull(backend.beginFlush(() -> true)).run();
         return Objects.requireNonNull(store.compactor().nextRunnable());
     }
 
@@ -156,7 +156,7 @@ final class PagedRangeTest {
         for (int i = 1_000; i < 2_000; i++)
             txn.put(ByteString.copyFromUtf8("k" + i), ByteString.copyFrom(new byte[1_000]), 0);
         long revision = txn.commit();
-        Objects.requireNonNull(blobs.beginFlush()).run();
+        Objects.requireNonNull(blobs.beginFlush(() -> true)).run();
         while (blobs.stored().loadPointers()) {}
         tickNanos = readNanos;
 

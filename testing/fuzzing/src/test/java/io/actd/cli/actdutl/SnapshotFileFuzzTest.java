@@ -42,7 +42,7 @@ class SnapshotFileFuzzTest extends FuzzTarget {
     void save(@TempDir Path directory) {
         path = directory.resolve("snapshot.db");
         var file = new ByteArrayOutputStream();
-        try (var snapshot = BoltSnapshot.of(SampleState.create(new MemoryBackend()))) {
+        try (var snapshot = BoltSnapshot.of(SampleState.create(new MemoryBackend()).view())) {
             for (var chunk = snapshot.next(); chunk != null; chunk = snapshot.next()) file.writeBytes(chunk.bytes());
         }
         original = file.toByteArray();

@@ -40,7 +40,7 @@ class PeerSnapshotFuzzTest extends FuzzTarget {
 
     PeerSnapshotFuzzTest() {
         try (var encoder =
-                SnapshotEncoder.of(SampleState.create(new MemoryBackend()), CLUSTER_ID, SnapshotEncoder.CHUNK_BYTES)) {
+                SnapshotEncoder.of(SampleState.create(new MemoryBackend()).view(), CLUSTER_ID, SnapshotEncoder.CHUNK_BYTES)) {
             var chunk = encoder.next().bytes();
             metadata = encoder.metadata();
             original = Arrays.copyOf(chunk, chunk.length - SnapshotEncoder.CHECKSUM_BYTES);

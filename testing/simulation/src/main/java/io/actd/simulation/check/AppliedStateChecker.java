@@ -7,7 +7,7 @@ import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.read.HistoryReader.Span;
 import io.actd.simulation.cluster.Host;
-import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.StateView;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class AppliedStateChecker {
      * @param tablesHash the hash of leases, members, voters, managed membership, and quotas with their usage
      */
     record State(long term, long revision, long compactedRevision, int tablesHash) {
-        static State of(StateMachine stateMachine, boolean hasExtensions) {
+        static State of(StateView stateMachine, boolean hasExtensions) {
             var store = stateMachine.store();
             int tablesHash = Objects.hash(
                     stateMachine.leases().all(),
@@ -40,7 +40,7 @@ public final class AppliedStateChecker {
             return new State(stateMachine.appliedTerm(), store.revision(), store.compactedRevision(), tablesHash);
         }
 
-        private static int extensionsHash(StateMachine stateMachine) {
+        private static int extensionsHash(StateView stateMachine) {
             var quotas = QuotaTable.of(stateMachine.current());
             var records = Stream.<Message>concat(quotas.list(null).stream(), quotas.roles().stream());
             return Objects.hash(
@@ -52,7 +52,7 @@ public final class AppliedStateChecker {
     private record Observation<T>(T value, String member) {}
 
     /** The index and revision up to which a running member was checked. */
-    private record Progress(StateMachine stateMachine, long index, long revision) {}
+    private record Progress(StateView stateMachine, long index, long revision) {}
 
     private final List<Host> hosts;
     private final boolean hasExtensions;
@@ -80,7 +80,7 @@ public final class AppliedStateChecker {
         }
     }
 
-    private void check(Host host, StateMachine state, @Nullable Progress before) {
+    private void check(Host host, StateView state, @Nullable Progress before) {
         checkState(host.name(), state.appliedIndex(), State.of(state, hasExtensions));
         var store = state.store();
         long from = Math.max(store.compactedRevision(), before == null ? 0 : before.revision()) + 1;

@@ -91,7 +91,7 @@ public final class QuotaClient extends Client {
 
     private void checkLimits(Host host) {
         var api = host.api();
-        if (api == null || api.state().awaitsInstall()) return;
+        if (api == null || api.state().store().isIndexReleased()) return;
         var state = api.state();
         check(host, "keys", state.store().count(KeyRange.ofPrefix(PREFIX)), MAX_KEYS);
         check(

@@ -157,7 +157,7 @@ final class SimulatedGroup {
         reportStatus(candidate);
         var rival = members.get((int) (candidate.id % members.size()));
         if (rival.serves && candidate.serves && injectOnce(Flaw.LEADS_A_TERM_OF_ANOTHER))
-            report(rival, new RaftStatus(RoleName.LEADER, rival.id, term, rival.commitIndex), rival.commitIndex);
+            report(rival, new RaftStatus(RoleName.LEADER, rival.id, term, rival.commitIndex, 0), rival.commitIndex);
     }
 
     /** The highest index that any member has served. */
@@ -278,19 +278,19 @@ final class SimulatedGroup {
         if (member.term > 1 && injectOnce(Flaw.REPORTS_OLDER_TERM))
             report(
                     member,
-                    new RaftStatus(RoleName.FOLLOWER, 0, member.term - 1, member.commitIndex),
+                    new RaftStatus(RoleName.FOLLOWER, 0, member.term - 1, member.commitIndex, 0),
                     member.commitIndex);
         if (injectOnce(Flaw.REPORTS_LOWER_COMMIT_INDEX))
             report(
                     member,
-                    new RaftStatus(RoleName.FOLLOWER, 0, member.term, member.commitIndex - 1),
+                    new RaftStatus(RoleName.FOLLOWER, 0, member.term, member.commitIndex - 1, 0),
                     member.commitIndex);
     }
 
     private RaftStatus status(Member member) {
         boolean leads = member == leader;
         return new RaftStatus(
-                leads ? RoleName.LEADER : RoleName.FOLLOWER, leads ? member.id : 0, member.term, member.commitIndex);
+                leads ? RoleName.LEADER : RoleName.FOLLOWER, leads ? member.id : 0, member.term, member.commitIndex, 0);
     }
 
     private void report(Member member, RaftStatus status, long applied) {
