@@ -51,11 +51,16 @@ public final class CommandPayload implements Payload {
                 .setAuthRevision(AuthInfo.MEMBER.authRevision());
     }
 
+    /** Encodes a request for the log. */
     public static CommandPayload of(InternalRaftRequest request) {
         return new CommandPayload(request.toByteArray(), request);
     }
 
-    /** Returns the request id of a payload without parsing all of it. */
+    /**
+     * Returns the request id of a payload without parsing all of it.
+     *
+     * @throws IllegalStateException if the payload is malformed
+     */
     public static long requestIdOf(Payload payload) {
         if (payload instanceof CommandPayload command) return command.requestId;
         try {
@@ -76,7 +81,11 @@ public final class CommandPayload implements Payload {
         }
     }
 
-    /** Returns the lease ID of a LeaseGrant or LeaseRevoke payload, and 0 for any other, without parsing all of it. */
+    /**
+     * Returns the lease ID of a LeaseGrant or LeaseRevoke payload, and 0 for any other, without parsing all of it.
+     *
+     * @throws IllegalStateException if the payload is malformed
+     */
     public static long leaseIdOf(Payload payload) {
         try {
             var in = CodedInputStream.newInstance(payload.bytes());
@@ -110,7 +119,11 @@ public final class CommandPayload implements Payload {
         return parse(payload);
     }
 
-    /** Returns the request of a normal entry; the default instance for a no-op or an entry of etcd's v2 API. */
+    /**
+     * Returns the request of a normal entry; the default instance for a no-op or an entry of etcd's v2 API.
+     *
+     * @throws IllegalStateException if the payload is malformed
+     */
     public static InternalRaftRequest decode(Payload payload) {
         return payload.bytes().length == 0 || V2Entry.parse(payload.bytes()) != null
                 ? InternalRaftRequest.getDefaultInstance()

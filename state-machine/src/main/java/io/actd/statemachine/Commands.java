@@ -74,7 +74,10 @@ public final class Commands {
                 .getSerializedSize();
     }
 
-    /** Returns null if neither the core nor an extension knows the command, or if the entry has a field of a later release. */
+    /**
+     * Decodes the command of an entry. Returns null if neither the core nor an extension knows it, or if the entry has
+     * a field of a later release.
+     */
     public static @Nullable Command decode(InternalRaftRequest entry, List<StateExtension> extensions) {
         if (!entry.getUnknownFields().asMap().isEmpty()) return null;
         return switch (entry.getCommandCase()) {

@@ -46,7 +46,11 @@ public record Proposals(StateView view) {
         });
     }
 
-    /** Reads the records that a command would need if it were applied now, and so has them repaired or throws. Blocking I/O. */
+    /**
+     * Reads the records that a command would need if it were applied now, and so has them repaired. Blocking I/O.
+     *
+     * @throws io.actd.persistence.backend.CorruptStoreException if one remains damaged
+     */
     public void verifyRecords(Command command, InternalRaftRequest entry, Permissions caller) {
         try {
             view.readTables(state -> state.evaluate(command, entry, caller));

@@ -141,6 +141,9 @@ public final class StateMachine implements AutoCloseable {
     /**
      * Loads another store, so that it can be {@link #install installed}. Blocking I/O. The store is closed if this
      * fails, and otherwise with the state machine at the latest.
+     *
+     * @throws IllegalStateException as in {@link #open}
+     * @throws UncheckedIOException if a record cannot be read
      */
     public LoadedStore load(BufferedBackend other) {
         try {

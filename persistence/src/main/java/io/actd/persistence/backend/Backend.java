@@ -132,7 +132,7 @@ public interface Backend extends AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record CheckpointTarget(Path directory, long intervalBytes, byte[] lastKey) {}
 
-    /** Returns null if this backend has no directory. */
+    /** Returns where and when to save a checkpoint of the key index, or null if this backend has no directory. */
     default @Nullable CheckpointTarget checkpointTarget() {
         return null;
     }
@@ -167,8 +167,14 @@ public interface Backend extends AutoCloseable {
          */
         void seek(byte[] key);
 
+        /** Returns the key of the current record. */
         byte[] key();
 
+        /**
+         * Returns the value of the current record.
+         *
+         * @throws DamagedRecordException if it is damaged and was not repaired in time. The cursor remains usable
+         */
         byte[] value();
 
         /** Like {@link #value}, but the bytes are valid only until the cursor moves, so they need not be copied. */

@@ -18,13 +18,14 @@ public record BlobPointer(long file, int offset, int length, int crc) {
         return stored.length == BYTES && stored[0] == TAG;
     }
 
-    /** Returns null if the database has the value itself. */
+    /** Decodes what the database stores, or returns null if that is the value itself. */
     public static @Nullable BlobPointer decode(byte[] stored) {
         if (!matches(stored)) return null;
         var in = ByteBuffer.wrap(stored).position(1);
         return new BlobPointer(in.getLong(), in.getInt(), in.getInt(), in.getInt());
     }
 
+    /** Returns the bytes that the database stores for this pointer. */
     public byte[] encode() {
         return ByteBuffer.allocate(BYTES)
                 .put(TAG)
@@ -40,6 +41,7 @@ public record BlobPointer(long file, int offset, int length, int crc) {
         return new BlobPointer(NO_FILE, 0, value.length, Checksum.of(value));
     }
 
+    /** Returns whether the value is in the database, and not in a file. */
     public boolean isInline() {
         return file == NO_FILE;
     }

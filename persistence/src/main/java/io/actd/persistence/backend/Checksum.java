@@ -97,6 +97,7 @@ public final class Checksum {
         return digest(value.length, of(value));
     }
 
+    /** Like {@link #digest(byte[])}, for a value of which only the length and the CRC-32C are known. */
     public static long digest(int length, int crc) {
         return ((long) length << Integer.SIZE) | Integer.toUnsignedLong(crc);
     }

@@ -13,6 +13,7 @@ public class CorruptStoreException extends UncheckedIOException {
         super(reason, new IOException(reason));
     }
 
+    /** Creates the exception for a fault in a file or directory. */
     public CorruptStoreException(Path path, String detail) {
         this(path + " is corrupt: " + detail);
     }

@@ -11,7 +11,11 @@ public final class DamagedRecordException extends CorruptStoreException {
     private final int crc;
     private boolean lost;
 
-    /** @param value what the file has instead of the value with this CRC-32C; empty if it cannot be read */
+    /**
+     * Creates the exception for a value in this file.
+     *
+     * @param value what the file has instead of the value with this CRC-32C; empty if it cannot be read
+     */
     public DamagedRecordException(Path file, String detail, byte[] value, int crc) {
         super(file, detail);
         this.value = value;
@@ -23,6 +27,7 @@ public final class DamagedRecordException extends CorruptStoreException {
         return lost;
     }
 
+    /** Makes {@link #isLost} true. */
     public void markLost() {
         lost = true;
     }

@@ -42,7 +42,11 @@ public final class RecordBlock {
     /** Computed on first use, because most blocks are replaced before anything is hashed. */
     private volatile @Nullable Checksum checksum;
 
-    /** @param records at least one, in ascending order */
+    /**
+     * Packs the keys and pointers of records.
+     *
+     * @param records at least one, in ascending order
+     */
     public RecordBlock(List<Map.Entry<byte[], BlobPointer>> records) {
         this.firstKey = records.getFirst().getKey();
         this.lastKey = records.getLast().getKey();
@@ -99,11 +103,12 @@ public final class RecordBlock {
         return new Cursor(ByteBuffer.wrap(packed), firstKey.clone());
     }
 
+    /** Estimates the heap that this block uses, in bytes. */
     public long heapBytes() {
         return (long) OVERHEAD_BYTES + firstKey.length + lastKey.length + packed.length;
     }
 
-    /** Returns null if this block has no such record. */
+    /** Returns the pointer of a record, or null if this block has no such record. */
     public @Nullable BlobPointer find(byte[] key) {
         // Each read of a value comes here, so the bytes that have not changed since the previous key are not compared
         // again.
@@ -119,6 +124,7 @@ public final class RecordBlock {
         return null;
     }
 
+    /** Returns the keys and pointers in ascending order, in a new list. */
     public List<Map.Entry<byte[], BlobPointer>> records() {
         var all = new ArrayList<Map.Entry<byte[], BlobPointer>>(size);
         for (var records = cursor(); records.next(); ) all.add(Map.entry(records.key.clone(), records.pointer()));
@@ -212,6 +218,7 @@ public final class RecordBlock {
             return key;
         }
 
+        /** Returns the length of the current record's value. */
         public int valueBytes() {
             return valueBytes;
         }
@@ -222,6 +229,7 @@ public final class RecordBlock {
             target.append(crc, valueBytes);
         }
 
+        /** Returns the location of the current record's value. */
         public BlobPointer pointer() {
             return inline
                     ? new BlobPointer(BlobPointer.NO_FILE, 0, valueBytes, crc)

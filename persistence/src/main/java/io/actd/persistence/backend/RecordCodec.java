@@ -13,19 +13,26 @@ public final class RecordCodec {
 
     private RecordCodec() {}
 
+    /** Encodes a text in UTF-8. */
     public static byte[] utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
+    /** Decodes UTF-8. */
     public static String text(byte[] bytes) {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /** Eight bytes, big endian. */
+    /** Encodes a number as eight bytes in big-endian order. */
     public static byte[] uint64(long number) {
         return Longs.toByteArray(number);
     }
 
+    /**
+     * Decodes a big-endian number.
+     *
+     * @throws IllegalStateException unless there are exactly eight bytes
+     */
     public static long uint64(byte[] bytes) {
         if (bytes.length != Long.BYTES)
             throw new IllegalStateException("not a 64-bit value: " + bytes.length + " bytes");
@@ -37,11 +44,16 @@ public final class RecordCodec {
         return Arrays.copyOf(key, key.length + 1);
     }
 
-    /** Hex without padding, the form of member ids in keys (spec FM-72). */
+    /** Encodes a member ID as in keys: in hexadecimal without padding (spec FM-72). */
     public static byte[] hex(long id) {
         return utf8(Long.toHexString(id));
     }
 
+    /**
+     * Decodes a protobuf record.
+     *
+     * @throws IllegalStateException if it is malformed; the message names the bucket
+     */
     public static <M extends Message> M parse(Parser<M> parser, byte[] bytes, Bucket bucket) {
         try {
             return parser.parseFrom(bytes);
@@ -50,7 +62,7 @@ public final class RecordCodec {
         }
     }
 
-    /** The length of the common prefix. */
+    /** Returns the length of the common prefix. */
     public static int sharedBytes(byte[] one, byte[] other) {
         int mismatch = Arrays.mismatch(one, other);
         return mismatch < 0 ? one.length : mismatch;

@@ -80,11 +80,12 @@ public final class StoreDamage {
         return List.copyOf(records.values());
     }
 
+    /** Returns the number of records that are known to be damaged. */
     public synchronized int recordCount() {
         return records.size();
     }
 
-    /** Returns null unless the record with this key is known to be damaged. */
+    /** Returns the record with this key, or null unless it is known to be damaged. */
     public synchronized @Nullable DamagedRecord find(byte[] key) {
         return records.get(key);
     }

@@ -9,12 +9,14 @@ public final class Varints {
 
     private Varints() {}
 
+    /** Writes a varint at the position of the buffer, and advances it. */
     public static void putVarint(ByteBuffer out, long varint) {
         long rest = varint;
         for (; rest >>> 7 != 0; rest >>>= 7) out.put((byte) (rest | 0x80));
         out.put((byte) rest);
     }
 
+    /** Reads the varint at the position of the buffer, and advances it. */
     public static long readVarint(ByteBuffer in) {
         long varint = 0;
         for (int shift = 0; ; shift += 7) {

@@ -200,6 +200,9 @@ public final class BoltWriter {
     /**
      * Finishes the current bucket and writes a bounded part of the rest of the file. Call it until it returns true. The
      * caller must flush and close the stream.
+     *
+     * @throws IllegalStateException if the records need more pages than were announced, or the buckets do not fit into
+     *     one page
      */
     public boolean finish() throws IOException {
         if (pages() > pages) throw new IllegalStateException(pages() + " pages instead of at most " + pages);

@@ -43,6 +43,7 @@ public interface Clock {
         return 0;
     }
 
+    /** Returns the clock of the host. */
     static Clock system() {
         return new Clock() {
             @Override

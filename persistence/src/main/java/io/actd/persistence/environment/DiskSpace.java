@@ -14,6 +14,7 @@ public record DiskSpace(Path directory, long usableBytes, long reserveBytes) {
      * Measures the disk of an existing directory. Blocking I/O.
      *
      * @param configuredBytes the value of {@code --disk-reserve-bytes}; with 0, the space counts as unlimited
+     * @throws java.io.UncheckedIOException if the free space cannot be determined
      */
     public static DiskSpace of(Disk disk, Path directory, long configuredBytes) {
         if (configuredBytes == 0) return new DiskSpace(directory, Long.MAX_VALUE, 0);

@@ -25,6 +25,7 @@ public final class Failpoints {
     private final Map<String, Action> armed = new ConcurrentHashMap<>();
     private volatile boolean anyArmed;
 
+    /** Returns whether any failpoint is armed. */
     public boolean isArmed() {
         return anyArmed;
     }

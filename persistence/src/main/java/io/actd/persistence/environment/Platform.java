@@ -14,7 +14,7 @@ public final class Platform {
 
     private Platform() {}
 
-    /** The attributes for a new file with mode 0600. On Windows there are none: it inherits its directory's ACL. */
+    /** Returns the attributes for a new file with mode 0600. On Windows there are none: it inherits its directory's ACL. */
     public static FileAttribute<?>[] ownerOnlyFile() {
         return permissions("rw-------");
     }
@@ -29,7 +29,7 @@ public final class Platform {
         return new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))};
     }
 
-    /** Whether this JVM runs on Linux for x86-64 with glibc, as opposed to musl. Blocking I/O. */
+    /** Returns whether this JVM runs on Linux for x86-64 with glibc, as opposed to musl. Blocking I/O. */
     public static boolean isGlibcOnAmd64() {
         return isGlibcOnAmd64(System.getProperty("os.name"), System.getProperty("os.arch"), Path.of("/proc/self/maps"));
     }

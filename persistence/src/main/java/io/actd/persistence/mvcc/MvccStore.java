@@ -110,6 +110,8 @@ public final class MvccStore {
      * @param leaseBytes the heap that the leases already take; see {@link MemoryBudgets#requireRoomToLoad}
      * @param leased receives each live key that has a lease, with the ID of that lease
      * @param listeners get the compacted revision and each change that the load reads, and all writes afterwards
+     * @throws io.actd.persistence.backend.CorruptStoreException if a record that the index needs is damaged
+     * @throws IllegalStateException if the index does not fit into the heap
      */
     public static MvccStore load(
             BufferedBackend backend,
@@ -174,6 +176,7 @@ public final class MvccStore {
         index.release();
     }
 
+    /** Returns whether {@link #releaseIndex} was called. */
     public boolean isIndexReleased() {
         return index.isReleased();
     }
@@ -183,7 +186,11 @@ public final class MvccStore {
         return operations;
     }
 
-    /** Returns the current key-value of a key, or null if it is absent. Blocking I/O. */
+    /**
+     * Returns the current key-value of a key, or null if it is absent. Blocking I/O.
+     *
+     * @throws io.actd.persistence.backend.CorruptStoreException if its record is damaged
+     */
     public @Nullable KeyValue get(ByteString key) {
         return readCurrent(txn -> Optional.ofNullable(txn.get(key))).orElse(null);
     }
@@ -244,7 +251,11 @@ public final class MvccStore {
         return backend;
     }
 
-    /** Begins a write at {@code revision() + 1}. Writer thread only; at most one write may be open. */
+    /**
+     * Begins a write at {@code revision() + 1}. Writer thread only.
+     *
+     * @throws IllegalStateException if the previous write has not been committed
+     */
     public WriteTxn write() {
         if (writing) throw new IllegalStateException("the previous write has not been committed");
         writing = true;

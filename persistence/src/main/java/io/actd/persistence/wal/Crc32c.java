@@ -24,10 +24,12 @@ public final class Crc32c {
         for (int i = 0; i < 32; i += 8) crc.update(seed >>> i);
     }
 
+    /** Appends a range of the array. */
     public void update(byte[] bytes, int from, int length) {
         crc.update(bytes, from, length);
     }
 
+    /** Returns the checksum of all bytes so far. */
     public int value() {
         return (int) crc.getValue();
     }

@@ -13,13 +13,13 @@ public final class RecordFrame {
 
     private RecordFrame() {}
 
-    /** The length word of a record of {@code length} protobuf bytes. */
+    /** Returns the length word of a record of {@code length} protobuf bytes. */
     public static long word(int length) {
         long padding = padding(length);
         return padding == 0 ? length : (0x80L | padding) << 56 | length;
     }
 
-    /** The number of zero bytes after a record, which align the next length word to 8 bytes. */
+    /** Returns the number of zero bytes after a record, which align the next length word to 8 bytes. */
     public static int padding(long length) {
         return (int) (-length & 7);
     }

@@ -87,7 +87,11 @@ public final class Wal implements AutoCloseable {
         return extent;
     }
 
-    /** Returns true if the directory has at least one segment (spec FM-26). */
+    /**
+     * Returns true if the directory has at least one segment (spec FM-26).
+     *
+     * @throws WalWriteException if the directory cannot be listed
+     */
     public static boolean exists(Disk disk, Path directory) {
         try {
             return disk.list(directory).stream().anyMatch(name -> name.endsWith(SegmentName.SUFFIX));
@@ -106,6 +110,8 @@ public final class Wal implements AutoCloseable {
      * atomically (spec FM-26).
      *
      * @param initial the first content, without a snapshot
+     * @throws IllegalStateException if the directory has a WAL
+     * @throws WalWriteException if the disk fails
      */
     public static Wal create(
             Environment environment, Path directory, WalMetadata metadata, WalOptions options, WalBatch initial) {
@@ -161,7 +167,11 @@ public final class Wal implements AutoCloseable {
         }
     }
 
-    /** Returns the content of the WAL at the time it was opened. */
+    /**
+     * Returns the content of the WAL at the time it was opened.
+     *
+     * @throws IllegalStateException after {@link #releaseRecovered}
+     */
     public WalRecovery recovered() {
         if (recovered == null) throw new IllegalStateException("the log has been replayed; open it again");
         return recovered;
@@ -199,6 +209,7 @@ public final class Wal implements AutoCloseable {
      * Deletes the oldest segment, even if it is retained for a peer or a backup. Thread-safe.
      *
      * @return false if a restart needs that segment, or {@link WalOptions#maxWals} keeps all segments
+     * @throws WalWriteException if the segment cannot be closed
      */
     public boolean deleteOldestSegment() {
         synchronized (this) {

@@ -23,12 +23,20 @@ public final class WalExtension implements Extension {
         return Id.INSTANCE.get(system);
     }
 
-    /** Registers the WAL, once. From then on only the journal may write to it. */
+    /**
+     * Registers the WAL. From then on only the journal may write to it.
+     *
+     * @throws IllegalStateException if one is registered already
+     */
     public void register(Wal open) {
         if (!wal.compareAndSet(null, open)) throw new IllegalStateException("a log is registered already");
     }
 
-    /** Returns the registered WAL. Everybody but the journal may only read from it. */
+    /**
+     * Returns the registered WAL. Everybody but the journal may only read from it.
+     *
+     * @throws IllegalStateException if there is none
+     */
     public Wal wal() {
         var open = wal.get();
         if (open == null) throw new IllegalStateException("no log is registered with this actor system");

@@ -35,7 +35,7 @@ public final class WalJournal extends AsyncWriteJournal {
     private @Nullable List<WalBatch> toReplay;
     private long sequenceNr;
 
-    /** Called by Pekko, which passes the plugin's configuration. */
+    /** Creates the journal. Pekko calls this with the plugin's configuration. */
     public WalJournal(Config config) {}
 
     @Override

@@ -65,6 +65,7 @@ public final class AlarmTable {
         return active.getOrDefault(alarm, false);
     }
 
+    /** Estimates the heap that the alarms take, in bytes. */
     public long heapBytes() {
         return ALARM_BYTES * active.size();
     }
@@ -86,6 +87,7 @@ public final class AlarmTable {
         return List.of(alarm);
     }
 
+    /** Returns the table of a state. */
     public static AlarmTable of(State state) {
         return state.table(AlarmTable.class);
     }

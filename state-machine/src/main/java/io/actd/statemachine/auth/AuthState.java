@@ -113,7 +113,7 @@ public final class AuthState {
         return found.isEmpty() ? null : found.get();
     }
 
-    /** An estimate of the heap that users and roles take, in bytes. */
+    /** Estimates the heap that users and roles take, in bytes. */
     public long heapBytes() {
         return heapBytes;
     }
@@ -222,6 +222,7 @@ public final class AuthState {
         return ranges;
     }
 
+    /** Returns the current users and roles of a state. */
     public static AuthState of(State state) {
         return state.table(AuthTable.class).current();
     }

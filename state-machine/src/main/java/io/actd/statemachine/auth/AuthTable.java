@@ -46,6 +46,7 @@ public final class AuthTable {
                         revision == null ? AuthState.EMPTY.revision() : RecordCodec.uint64(revision));
     }
 
+    /** Returns the users and roles as of the last applied change. */
     public AuthState current() {
         return state;
     }

@@ -39,7 +39,7 @@ public final class RoleCommands {
         }
     }
 
-    /** Spec A-11. */
+    /** Deletes a role, and takes it from all users (spec A-11). */
     public record Delete(AuthRoleDeleteRequest request) implements AuthCommand {
 
         /** It visits every user. */
@@ -63,7 +63,7 @@ public final class RoleCommands {
         }
     }
 
-    /** Spec A-13. */
+    /** Gives a role a permission for a key range (spec A-13). */
     public record GrantPermission(AuthRoleGrantPermissionRequest request) implements AuthCommand {
         /** etcd accepts an unknown type, which allows nothing. Such an entry must still be applied. */
         @Override
@@ -90,7 +90,7 @@ public final class RoleCommands {
         }
     }
 
-    /** Spec A-14. */
+    /** Takes the permission for a key range from a role (spec A-14). */
     public record RevokePermission(AuthRoleRevokePermissionRequest request) implements AuthCommand.NonGrowing {
 
         @Override

@@ -39,14 +39,15 @@ public final class SimpleTokens {
     private final long limitBytes;
 
     /**
-     * Beyond {@code limitBytes}, the user with the most tokens loses the least recently used one, whose client must
-     * authenticate again.
+     * Creates an empty table. Beyond {@code limitBytes}, the user with the most tokens loses the least recently used
+     * one, whose client must authenticate again.
      */
     public SimpleTokens(Clock clock, long limitBytes) {
         this.clock = clock;
         this.limitBytes = limitBytes;
     }
 
+    /** Estimates the heap that the tokens take, in bytes. */
     public long heapBytes() {
         return (long) TOKEN_BYTES * logins.size();
     }

@@ -28,7 +28,7 @@ public final class UserCommands {
 
     private UserCommands() {}
 
-    /** Spec A-6. */
+    /** Creates a user without roles (spec A-6). */
     public record Add(AuthUserAddRequest request) implements AuthCommand {
 
         @Override
@@ -54,7 +54,7 @@ public final class UserCommands {
         }
     }
 
-    /** Spec A-7. */
+    /** Replaces the password of a user (spec A-7). */
     public record ChangePassword(AuthUserChangePasswordRequest request) implements AuthCommand {
         /** A bcrypt hash replaces one of the same length, but clients may also send a hash of their own. */
         @Override
@@ -74,7 +74,7 @@ public final class UserCommands {
         }
     }
 
-    /** Spec A-9. */
+    /** Gives a user a role (spec A-9). */
     public record GrantRole(AuthUserGrantRoleRequest request) implements AuthCommand {
 
         @Override

@@ -122,7 +122,11 @@ public final class ClusterTable {
         return registrationOf(memberId).autoPromote();
     }
 
-    /** Returns the member with this id, or throws {@code MEMBER_NOT_FOUND}. */
+    /**
+     * Returns the member with this id.
+     *
+     * @throws RequestException with {@code MEMBER_NOT_FOUND} if there is none
+     */
     public Member require(long memberId) {
         var member = find(memberId);
         if (member == null) throw new RequestException(EtcdError.MEMBER_NOT_FOUND);
@@ -162,6 +166,7 @@ public final class ClusterTable {
         return downgradeInfo;
     }
 
+    /** Returns the voters and learners as Raft sees them. */
     public Membership membership() {
         return membership;
     }
@@ -282,6 +287,7 @@ public final class ClusterTable {
         membership = membership(changed, registrations);
     }
 
+    /** Returns the table of a state. */
     public static ClusterTable of(State state) {
         return state.table(ClusterTable.class);
     }

@@ -16,7 +16,12 @@ import java.util.Collections;
  * @param localMaxLearners the limit that applies until the cluster carries limits in the log
  */
 public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
-    /** Returns the effect of a change, or throws {@link io.actd.protocol.RequestException}. */
+    /**
+     * Returns the effect of a change, without making it.
+     *
+     * @throws RequestException if the change is rejected
+     * @throws IllegalStateException if it needs a later release, or an extension that this member lacks
+     */
     public Command.Effect evaluate(ConfChange change, State state) {
         var unknownFields = change.getUnknownFields().asMap().keySet();
         if (!unknownFields.isEmpty()) throw cluster.unknown("a conf change with the fields " + unknownFields);

@@ -24,7 +24,12 @@ public interface ConfChangeRules {
         return false;
     }
 
-    /** Rejects a change by throwing {@link io.actd.protocol.RequestException}. It must not modify anything. */
+    /**
+     * Checks a change of the extension. It must not modify anything.
+     *
+     * @throws io.actd.protocol.RequestException to reject the change
+     * @throws IllegalStateException by default, because the member lacks the extension
+     */
     default void check(AutomaticChange change) {
         throw new IllegalStateException("the log holds a conf change of an extension that this build of actd lacks");
     }

@@ -39,7 +39,8 @@ public final class ConfChanges {
     }
 
     /**
-     * Adds a voter, or a learner if {@code member} is one. A learner is rejected at apply time if there are already {@code maxLearners}.
+     * Encodes the addition of a voter, or of a learner if {@code member} is one. A learner is rejected at apply time if
+     * there are already {@code maxLearners}.
      */
     public static byte[] add(long requestId, Member member, int maxLearners) {
         boolean learner = member.getIsLearner();
@@ -50,7 +51,7 @@ public final class ConfChanges {
     }
 
     /**
-     * Atomically replaces a member whose disk was lost.
+     * Encodes the atomic replacement of a member whose disk was lost.
      *
      * @param replacement a learner with the name and peer URLs of the lost member; its id is the id of its disk
      */
@@ -59,26 +60,26 @@ public final class ConfChanges {
         return encode(requestId, ConfChange.Type.AddLearnerNode, context);
     }
 
-    /** Binds an added member to its first disk. The member participates only from then on. */
+    /** Encodes the binding of an added member to its first disk. The member participates only from then on. */
     public static byte[] bind(long requestId, long memberId, long disk) {
         var context = MemberJson.toJson(withId(memberId)).put("disk", MemberJson.unsigned(disk));
         return encode(requestId, ConfChange.Type.UpdateNode, context);
     }
 
-    /** Promotes a learner to a voter. */
+    /** Encodes the promotion of a learner to a voter. */
     public static byte[] promote(long requestId, long memberId) {
         var context = MemberJson.toJson(withId(memberId)).put("isPromote", true);
         return encode(requestId, ConfChange.Type.AddNode, context);
     }
 
-    /** Changes the peer URLs of a member. */
+    /** Encodes a change of the peer URLs of a member. */
     public static byte[] update(long requestId, long memberId, List<String> peerUrls) {
         var member =
                 Member.newBuilder().setID(memberId).addAllPeerURLs(peerUrls).build();
         return encode(requestId, ConfChange.Type.UpdateNode, MemberJson.toJson(member));
     }
 
-    /** Removes a member permanently. */
+    /** Encodes the permanent removal of a member. */
     public static byte[] remove(long requestId, long memberId) {
         return encode(requestId, ConfChange.Type.RemoveNode, memberId, new byte[0]);
     }

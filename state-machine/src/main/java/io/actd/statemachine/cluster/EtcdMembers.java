@@ -141,6 +141,7 @@ public final class EtcdMembers {
         return table.all();
     }
 
+    /** Returns the voters and learners as Raft sees them. */
     public Membership membership() {
         return table.membership();
     }

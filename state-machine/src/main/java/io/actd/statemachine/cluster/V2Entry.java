@@ -19,7 +19,7 @@ public record V2Entry(String method, String path, String value) {
     private static final Set<String> METHODS = Set.of("PUT", "POST", "DELETE", "QGET", "SYNC", "GET", "HEAD");
     private static final Pattern ATTRIBUTES = Pattern.compile("/0/members/([0-9a-f]{1,16})/attributes");
 
-    /** Returns null for a v3 command, which never has a field 2. */
+    /** Decodes a v2 command, or returns null for a v3 command, which never has a field 2. */
     public static @Nullable V2Entry parse(byte[] bytes) {
         if (bytes[0] != ID && bytes[0] != METHOD) return null;
         try {

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
  * @param requestId of the log entry, which tells this grant from another one with the same lease ID; 0 until it is proposed
  */
 public record LeaseGrant(LeaseGrantRequest request, long requestId) implements Command, UserOperation {
-    /** Spec L-2. */
+    /** The longest TTL that may be granted (spec L-2). */
     public static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
     /** The record of a lease, and its objects in the table and in the leader's timers. */

@@ -126,8 +126,8 @@ public final class LeaseTable {
     }
 
     /**
-     * The attached keys in ascending order (spec L-9, L-16). A live view that holds one key at a time: keys may be attached and
-     * detached during an iteration, which returns every key that stays attached.
+     * Returns the attached keys in ascending order (spec L-9, L-16). The result is a live view that holds one key at a
+     * time. Keys may be attached and detached during an iteration, which returns every key that stays attached.
      */
     public Iterable<ByteString> keysOf(long leaseId) {
         return () -> Stream.iterate(
@@ -150,11 +150,12 @@ public final class LeaseTable {
         return keysByLease.estimateCount(Longs.toByteArray(leaseId), Command.MANY_KEYS) >= Command.MANY_KEYS;
     }
 
-    /** An estimate of the heap that leases and their keys take on a leader, in bytes. */
+    /** Estimates the heap that leases and their keys take on a leader, in bytes. */
     public long heapBytes() {
         return LeaseGrant.COST.heapBytes() * leases.size() + leaseByKey.heapBytes() + keysByLease.heapBytes();
     }
 
+    /** Returns whether a lease was granted and is not revoked yet, even if its TTL has passed. */
     public boolean exists(long leaseId) {
         return leases.containsKey(leaseId);
     }
@@ -210,7 +211,7 @@ public final class LeaseTable {
         backend.delete(Bucket.LEASE, RecordCodec.uint64(leaseId));
     }
 
-    /** The key belongs to the lease of its last put (spec L-9); 0 and unknown leases count as none. */
+    /** Attaches a key to a lease, and detaches it from its previous one (spec L-9). 0 and unknown leases count as none. */
     public void attach(ByteString key, long leaseId) {
         long next = leaseId != 0 && exists(leaseId) ? leaseId : 0;
         if (next == 0 && leaseByKey.size() == 0) return; // the usual case: no lease in use
@@ -241,6 +242,7 @@ public final class LeaseTable {
         return committed;
     }
 
+    /** Detaches a key from its lease, if it has one. */
     public void detach(ByteString key) {
         attach(key, 0);
     }

@@ -48,7 +48,11 @@ public interface Command extends Operation {
         return false;
     }
 
-    /** Rejects a command that would hold up the applier for too long. Runs on a pool before the proposal, if its work is more than a lookup. */
+    /**
+     * Rejects a command that would hold up the applier for too long. Runs on a pool before the proposal, if its work is more than a lookup.
+     *
+     * @throws io.actd.protocol.RequestException if it would
+     */
     default void requireBoundedWork(State state) {}
 
     /** Writes the command into a log entry. By default, it sets the field that has the type of the request. */

@@ -21,10 +21,18 @@ public interface Operation {
     /** Returns how the request is admitted and audited. Must accept an invalid request too. */
     Policy policy();
 
-    /** Rejects a request that is malformed in any state. */
+    /**
+     * Rejects a request that is malformed in any state.
+     *
+     * @throws io.actd.protocol.RequestException if it is
+     */
     void validate(RequestLimits limits);
 
-    /** Requires the permissions that the request needs. Called only while authentication is enabled. */
+    /**
+     * Requires the permissions that the request needs. Called only while authentication is enabled.
+     *
+     * @throws io.actd.protocol.RequestException if the caller lacks one
+     */
     void authorize(Permissions caller, State state);
 
     /** Estimates a valid request. It must be quick, read only memory and not throw, except in a {@link Priority#BULK} command. */

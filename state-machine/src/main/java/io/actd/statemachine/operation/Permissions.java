@@ -15,6 +15,7 @@ public interface Permissions {
     /** Returns whether the caller has all permissions, even if its token is old. */
     boolean isRoot();
 
+    /** Requires a user with the root role. */
     void requireRoot();
 
     /** Requires any authenticated user. */
@@ -32,7 +33,11 @@ public interface Permissions {
     /** Requires write permission for all keys of a lease, in order to renew, revoke or use it. */
     void requireLeaseWrite(long leaseId);
 
-    /** Returns whether the range may be read. Still throws if the identity is the problem, which must not look like an empty list. */
+    /**
+     * Returns whether the range may be read.
+     *
+     * @throws RequestException if the caller's identity is invalid, which must not look like an empty list
+     */
     default boolean mayRead(KeyRange range) {
         try {
             requireRead(range);

@@ -39,6 +39,7 @@ public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable
 
     /** The source of the key-values of one operation. Previous key-values are a range at the point before the change. */
     public record Read(RangeRequest request, ReadRevision revision) {
+        /** Returns the read of the key-values that a change replaces or deletes. */
         public static Read previous(ByteString key, ByteString rangeEnd, ReadRevision beforeChange) {
             return new Read(
                     RangeRequest.newBuilder().setKey(key).setRangeEnd(rangeEnd).build(), beforeChange);
@@ -49,12 +50,16 @@ public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable
             return new Read(request, request.getRevision() > 0 ? ReadRevision.of(request.getRevision()) : present);
         }
 
+        /** Returns the keys that the request selects. */
         public KeyRange range() {
             return KeyRange.of(request.getKey(), request.getRangeEnd());
         }
     }
 
-    /** Whether the reads cost at most {@link #SMALL_BYTES} together, apart from the first single key. Visits a bounded part of the index. */
+    /**
+     * Returns whether the reads cost at most {@link #SMALL_BYTES} together, apart from the first single key. Visits a
+     * bounded part of the index.
+     */
     public static boolean isSmall(MvccStore store, List<? extends @Nullable Read> reads) {
         long left = SMALL_BYTES;
         boolean singleKey = false;

@@ -52,7 +52,7 @@ public final class RangePages implements AutoCloseable {
     private final AtomicReference<byte @Nullable []> spare = new AtomicReference<>();
 
     /**
-     * Reads nothing yet.
+     * Creates the pages of a range, without reading any.
      *
      * @param stores supplies the current store, which an installed snapshot may replace between two chunks
      * @param request a valid request without filters (spec RS-2) that is not in descending order
@@ -199,6 +199,7 @@ public final class RangePages implements AutoCloseable {
             content.writeTo(ByteBuffer.wrap(bytes));
         }
 
+        /** Returns the length of the encoding. */
         public int sizeBytes() {
             return sizeBytes;
         }
@@ -213,6 +214,7 @@ public final class RangePages implements AutoCloseable {
             });
         }
 
+        /** Returns the chunk as a message, and drops its bytes. */
         public RangeResponse decode() {
             if (decoded == null)
                 decoded = UncheckedIo.get(

@@ -75,6 +75,9 @@ public final class ResponseReader implements AutoCloseable {
     /**
      * Reserves the memory for {@link #next}, and returns the length of the whole encoding. That takes a pass over the index, and one
      * over the key-values of the ranges that are sorted by value. It may be repeated if it fails for lack of memory.
+     *
+     * @throws RequestException if there is not enough memory
+     * @throws IllegalStateException if the response is being read already
      */
     public long prepare() {
         if (!remaining.isEmpty()) throw new IllegalStateException("the response is being read already");
@@ -99,6 +102,7 @@ public final class ResponseReader implements AutoCloseable {
         return next(CHUNK_BYTES);
     }
 
+    /** Like {@link #next()}, for a chunk that ends once it has reached {@code maxBytes}. */
     public @Nullable Encoding next(long maxBytes) {
         if (remaining.isEmpty()) return null;
         var pieces = new ArrayList<Encoding>();

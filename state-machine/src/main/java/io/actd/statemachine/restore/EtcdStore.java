@@ -58,7 +58,11 @@ public record EtcdStore(long appliedTerm, EtcdMembers applied, List<Member> memb
         }
     }
 
-    /** Returns the index of the last entry that a bbolt file has applied, or 0 if there is none. Blocking I/O. */
+    /**
+     * Returns the index of the last entry that a bbolt file has applied, or 0 if there is none. Blocking I/O.
+     *
+     * @throws IOException if the file or that record is corrupt
+     */
     public static long appliedIndex(BoltFile db) throws IOException {
         var index = records(db, "meta").getOrDefault("consistent_index", new byte[Long.BYTES]);
         if (index.length != Long.BYTES) throw new IOException("the consistent index of the store is malformed");

@@ -115,7 +115,11 @@ public final class SnapshotEncoder implements AutoCloseable {
         resumeAfter = key;
     }
 
-    /** Returns the next chunk. Must not be called after the last one. */
+    /**
+     * Returns the next chunk. Must not be called after the last one. Blocking I/O.
+     *
+     * @throws io.actd.persistence.backend.CorruptStoreException if a record is damaged
+     */
     public Chunk next() {
         var chunk = new byte[chunkBytes];
         int end = chunkBytes - CHECKSUM_BYTES;

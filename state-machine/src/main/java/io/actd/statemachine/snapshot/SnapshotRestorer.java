@@ -226,7 +226,11 @@ public final class SnapshotRestorer implements AutoCloseable {
         failpoints.hit("copy-after-complete");
     }
 
-    /** Returns the open backend of the complete store. The caller must close it. */
+    /**
+     * Returns the open backend of the complete store. The caller must close it.
+     *
+     * @throws IllegalStateException if the last chunk has not been added
+     */
     public Backend takeBackend() {
         if (!complete) throw new IllegalStateException("the snapshot is incomplete");
         backendTaken = true;

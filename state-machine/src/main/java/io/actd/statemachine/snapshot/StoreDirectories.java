@@ -63,6 +63,9 @@ public final class StoreDirectories {
      * Opens the store that matches the WAL. If the newest store is another one and is readable, it becomes the pending
      * store. All others are deleted, in whatever state a crash left them. If no store matches, nothing is deleted and the oldest one is
      * opened, so that the caller can diagnose the mismatch.
+     *
+     * @throws UncheckedIOException if no store matches and one cannot be read; a {@link CorruptStoreException} if that
+     *     one is damaged
      */
     public OpenStore openFor(WalRecovery wal) {
         var names = names();
@@ -123,8 +126,8 @@ public final class StoreDirectories {
     }
 
     /**
-     * For a member that starts without a store: returns the name of the oldest, which stays on the disk until it is replaced. The newest
-     * of the others becomes the pending store.
+     * Returns the name of the oldest store, for a member that can use none. That store stays on the disk until it is
+     * replaced. The newest of the others becomes the pending store.
      */
     public String keepUnusable() {
         var names = names();
@@ -175,7 +178,11 @@ public final class StoreDirectories {
         }
     }
 
-    /** Opens or creates the store with this name. Blocking I/O. */
+    /**
+     * Opens or creates the store with this name. Blocking I/O.
+     *
+     * @throws UncheckedIOException as in {@link BackendFactory#open}
+     */
     public OpenStore open(String name) {
         var directory = parent.resolve(name);
         try {
@@ -229,7 +236,11 @@ public final class StoreDirectories {
         if (pendingIndex != 0 && pendingIndex <= index) delete(takePending());
     }
 
-    /** Deletes a closed store, if it exists. Blocking I/O. */
+    /**
+     * Deletes a closed store, if it exists. Blocking I/O.
+     *
+     * @throws UncheckedIOException if the disk fails
+     */
     public void delete(String name) {
         var directory = parent.resolve(name);
         try {

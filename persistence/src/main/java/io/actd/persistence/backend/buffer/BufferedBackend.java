@@ -278,7 +278,12 @@ public final class BufferedBackend implements AutoCloseable {
             buffers = new Buffers(buffer, null);
         }
 
-        /** Writes and syncs the batch; afterwards the backend serves its records. Idempotent. */
+        /**
+         * Writes and syncs the batch; afterwards the backend serves its records. Idempotent.
+         *
+         * @throws CorruptStoreException if the write meets damage, which marks the store as corrupt
+         * @throws java.io.UncheckedIOException if the disk fails or is full
+         */
         @Override
         public synchronized void run() {
             Invariant.check(!canceled && mayRun.getAsBoolean(), "flushed-not-beyond-wal", canceled);

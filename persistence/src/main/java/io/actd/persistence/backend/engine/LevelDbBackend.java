@@ -132,6 +132,8 @@ public final class LevelDbBackend implements Backend {
      *
      * @param disk used only to query free space and to sync the directory
      * @param requested if empty, the engine that created the store, or the platform's default for a new store
+     * @throws CorruptStoreException if a file is missing or damaged
+     * @throws UncheckedIOException if the disk is full, or the database is in use or belongs to another engine
      */
     public static LevelDbBackend open(Path directory, Clock clock, Disk disk, Optional<StorageEngine> requested) {
         var creator = StorageEngine.of(directory);
@@ -203,8 +205,8 @@ public final class LevelDbBackend implements Backend {
     }
 
     /**
-     * For a store that does not share the disk: lets LevelDB decide when to flush its memtable, until a write is
-     * synced.
+     * Lets LevelDB decide when to flush its memtable until a write is synced, and returns this backend. That suits a
+     * store that does not share the disk.
      */
     public LevelDbBackend forBulkLoad() {
         tableBytes = Long.MAX_VALUE;
@@ -376,7 +378,7 @@ public final class LevelDbBackend implements Backend {
         }
     }
 
-    /** Does nothing if disk space is low, because records are rewritten before the old tables are deleted. */
+    /** Compacts the range, unless disk space is low, because records are rewritten before the old tables are deleted. */
     @Override
     public void reclaim(Bucket bucket, byte[] from, byte[] to) {
         guarded(() -> {

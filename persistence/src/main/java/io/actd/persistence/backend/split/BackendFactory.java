@@ -30,6 +30,11 @@ public interface BackendFactory {
     /**
      * Opens the backend in an existing directory, or creates one there. Blocking I/O. The same directory may be opened
      * again once its previous backend is closed.
+     *
+     * @throws io.actd.persistence.backend.CorruptStoreException if a file is missing or damaged
+     * @throws io.actd.persistence.backend.DiskFullException if the engine has too little space
+     * @throws java.io.UncheckedIOException if the store is in use, or belongs to another engine or an unsupported
+     *     release
      */
     Backend open(Path directory, Environment environment);
 

@@ -85,6 +85,7 @@ public final class SplitBackend implements Backend {
     public record Watermark(byte[] newest, boolean stored) {
         private static final byte[] KEY = {(byte) 0xff};
 
+        /** Reads the watermark of a main database. Its key is empty if no revision was ever committed. */
         public static Watermark read(Backend main) {
             var record = main.get(Bucket.KEY, KEY);
             if (record == null) return new Watermark(FIRST, false);

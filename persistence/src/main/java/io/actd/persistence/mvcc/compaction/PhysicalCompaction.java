@@ -51,6 +51,7 @@ public final class PhysicalCompaction {
         this.acceptedNanos = compactor.environment.clock().nanoTime();
     }
 
+    /** Returns the compacted revision. */
     public long revision() {
         return revision;
     }
@@ -75,7 +76,12 @@ public final class PhysicalCompaction {
         return indexNanos;
     }
 
-    /** Works for up to about 50 ms, and deletes at most {@code maxRecords} records. Returns false once the compaction is finished. */
+    /**
+     * Works for up to about 50 ms, and deletes at most {@code maxRecords} records. Returns false once the compaction is finished.
+     *
+     * @throws io.actd.persistence.backend.CorruptStoreException if a record that it needs is damaged. The step may be
+     *     repeated
+     */
     public boolean step(int maxRecords) {
         if (finished) return false;
         if (scan == null) {

@@ -57,6 +57,7 @@ public final class KeyIndex {
         return root.live;
     }
 
+    /** Returns the history of a key, or null if it has none. */
     public @Nullable KeyHistory get(byte[] key) {
         var leaf = root().leafOf(key);
         int at = leaf.search(key);
@@ -70,6 +71,7 @@ public final class KeyIndex {
         return new KeySlice(this, from, range.isOpen() ? null : range.end().toByteArray());
     }
 
+    /** Returns a live view of all keys. */
     public KeySlice all() {
         return new KeySlice(this, new byte[0], null);
     }

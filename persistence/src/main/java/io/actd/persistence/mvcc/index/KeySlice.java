@@ -26,6 +26,7 @@ public final class KeySlice {
         this.to = to != null && Arrays.compareUnsigned(from, to) > 0 ? from : to;
     }
 
+    /** Returns whether a key lies within the bounds of this slice, whether or not the index has it. */
     public boolean contains(byte[] key) {
         return Arrays.compareUnsigned(from, key) <= 0 && (to == null || Arrays.compareUnsigned(key, to) < 0);
     }
@@ -44,6 +45,7 @@ public final class KeySlice {
         return count(ReadRevision.of(revision));
     }
 
+    /** Counts the keys that existed at a point, which may lie inside a transaction. */
     public long count(ReadRevision revision) {
         return count(index.root(), from, to, revision);
     }

@@ -41,11 +41,12 @@ public final class PackedKeyMap {
     private byte[] lastKey = LOWEST;
     private int lastStart;
 
+    /** Returns the number of entries. */
     public long size() {
         return size;
     }
 
-    /** An estimate of the heap that the entries take, in bytes. */
+    /** Estimates the heap that the entries take, in bytes. */
     public long heapBytes() {
         return heapBytes;
     }
@@ -79,7 +80,7 @@ public final class PackedKeyMap {
         return cursor.seek(key) ? cursor.value : 0;
     }
 
-    /** The smallest key that is not less than {@code key}, null if there is none. */
+    /** Returns the smallest key that is not less than {@code key}, or null if there is none. */
     public synchronized byte @Nullable [] ceilingKey(byte[] key) {
         var block = blocks.floorEntry(key);
         if (block != null) {

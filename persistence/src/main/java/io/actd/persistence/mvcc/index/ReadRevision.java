@@ -29,7 +29,7 @@ public record ReadRevision(long main, int subLimit) {
         return main == other.main ? subLimit < other.subLimit : main < other.main;
     }
 
-    /** The smallest key of a record that follows this point. */
+    /** Returns the smallest key of a record that follows this point. */
     public byte[] recordKey() {
         return RevisionKeys.put(main, subLimit);
     }
@@ -39,7 +39,10 @@ public record ReadRevision(long main, int subLimit) {
         return subLimit == Integer.MAX_VALUE ? main : main - 1;
     }
 
-    /** The position in the history of the key-value that the read sees, -1 if the key does not exist at this point. */
+    /**
+     * Returns the position in the history of the key-value that the read sees, or -1 if the key does not exist at this
+     * point.
+     */
     public int liveIn(KeyHistory history) {
         int at = history.find(main);
         while (at >= 0 && history.main(at) == main && history.sub(at) >= subLimit) at--;

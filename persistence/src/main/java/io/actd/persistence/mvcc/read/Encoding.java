@@ -18,6 +18,7 @@ public record Encoding(int length, Consumer<ByteBuffer> writer) {
         void writeTo(CodedOutputStream out) throws IOException;
     }
 
+    /** Returns the whole array, which is retained. */
     public static Encoding of(byte[] bytes) {
         return of(bytes, 0, bytes.length);
     }
@@ -27,6 +28,7 @@ public record Encoding(int length, Consumer<ByteBuffer> writer) {
         return new Encoding(length, buffer -> buffer.put(bytes, offset, length));
     }
 
+    /** Returns the protobuf encoding of a message. */
     public static Encoding of(MessageLite message) {
         return of(message.getSerializedSize(), message::writeTo);
     }
@@ -54,7 +56,11 @@ public record Encoding(int length, Consumer<ByteBuffer> writer) {
         });
     }
 
-    /** Blocking I/O if the bytes are still in the store; it then throws what its {@link ReadTxn} throws. */
+    /**
+     * Puts the bytes into a buffer. That is blocking I/O if they are still in the store.
+     *
+     * @throws ReadCompactedException if a compaction has invalidated the {@link ReadTxn} from which they come
+     */
     public void writeTo(ByteBuffer buffer) {
         writer.accept(buffer);
     }

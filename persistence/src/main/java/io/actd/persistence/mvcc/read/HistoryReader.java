@@ -157,7 +157,11 @@ public final class HistoryReader implements AutoCloseable {
         return withPrevious(events, txn);
     }
 
-    /** Like {@link #withPrevious(List)}, but does not block: throws {@link CacheMissException} instead. */
+    /**
+     * Like {@link #withPrevious(List)}, but does not block.
+     *
+     * @throws CacheMissException if a previous key-value is not cached
+     */
     public List<Event> withCachedPrevious(List<Event> events) {
         return withPrevious(events, txn.reader.cachedRead(txn.oldestRevision));
     }

@@ -33,7 +33,11 @@ public final class RecordCache {
     /** The position after the newest record. It advances before the record is written. */
     private volatile long end;
 
-    /** @param capacityBytes the limit for the records; the table takes another 1/64 of it on the heap */
+    /**
+     * Creates an empty cache.
+     *
+     * @param capacityBytes the limit for the records; the table takes another 1/64 of it on the heap
+     */
     public RecordCache(long capacityBytes) {
         this.segments = new ByteBuffer[(int) (capacityBytes / SEGMENT_BYTES)];
         this.capacity = (long) segments.length * SEGMENT_BYTES;

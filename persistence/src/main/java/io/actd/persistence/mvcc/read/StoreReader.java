@@ -14,7 +14,11 @@ public final class StoreReader {
     final StoreSpace space;
     final LongSupplier compactedRevision;
 
-    /** The compacted revision must advance before a compaction deletes anything. */
+    /**
+     * Creates the reader of a store.
+     *
+     * @param compacted returns the compacted revision, which must advance before a compaction deletes anything
+     */
     public StoreReader(
             KeyIndex index, KeyValueReader records, OpenReads openReads, StoreSpace space, LongSupplier compacted) {
         this.index = index;

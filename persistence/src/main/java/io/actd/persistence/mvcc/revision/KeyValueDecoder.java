@@ -15,7 +15,11 @@ public final class KeyValueDecoder {
 
     private KeyValueDecoder() {}
 
-    /** Decodes a key-value, which aliases the record's array instead of copying it. */
+    /**
+     * Decodes a key-value, which aliases the record's array instead of copying it.
+     *
+     * @throws java.io.UncheckedIOException if the record is malformed
+     */
     public static KeyValue parse(byte[] record) {
         var input = UnsafeByteOperations.unsafeWrap(record).newCodedInput();
         input.enableAliasing(true);
