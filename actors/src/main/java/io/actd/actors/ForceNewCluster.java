@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 record ForceNewCluster(@Nullable SnapshotMetadata snapshot, List<Entry> changes, HardState hardState, long discarded) {
     private static final Logger log = LoggerFactory.getLogger(ForceNewCluster.class);
 
-    static ForceNewCluster of(long self, WalRecovery recovered, StateMachine machine, long nowMillis) { var state = machine.view();
+    static ForceNewCluster of(long self, WalRecovery recovered, StateMachine machine, long nowMillis) {
+        var state = machine.view();
         long committed = Math.max(recovered.hardState().commitIndex(), state.appliedIndex());
         var snapshot = committed > recovered.lastIndex() ? machine.snapshotMetadata() : null;
         var others = new TreeSet<Long>(Long::compareUnsigned);

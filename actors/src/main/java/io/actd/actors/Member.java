@@ -410,7 +410,9 @@ public final class Member {
         var exited = new Exited(exitCause);
         long persistedIndex = running == null ? 0 : running.facade.status().persistedIndex();
         if (files == null) owner.accept(exited);
-        else files.thenAccept(opened -> close(opened, persistedIndex)).whenComplete((closed, failure) -> owner.accept(exited));
+        else
+            files.thenAccept(opened -> close(opened, persistedIndex))
+                    .whenComplete((closed, failure) -> owner.accept(exited));
         return Behaviors.same();
     }
 

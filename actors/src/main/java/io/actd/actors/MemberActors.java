@@ -143,7 +143,8 @@ final class MemberActors {
         this.flusher = spawnCritical(storeFlusher(), "store-flusher", StoreFlusher.DISPATCHER);
         var snapshots = new SnapshotDependencies(
                 identity,
-                peers, files.machine(),
+                peers,
+                files.machine(),
                 files.stores(),
                 new SnapshotRoom(() -> DiskSpace.of(environment.disk(), config.dataDir(), config.diskReserveBytes())),
                 environment,
@@ -248,7 +249,9 @@ final class MemberActors {
     private RaftNodeDependencies raftNodeDependencies(
             SnapshotDependencies snapshots, ActorRef<WalReader.Read> walReader) {
 
-        var applier = new ApplierDependencies(files.machine(), () -> facade.status().persistedIndex(),
+        var applier = new ApplierDependencies(
+                files.machine(),
+                () -> facade.status().persistedIndex(),
                 facade.pending,
                 new ReadExecutor(context.getSystem().executionContext()),
                 watchHub,

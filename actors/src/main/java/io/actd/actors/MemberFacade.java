@@ -366,7 +366,9 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public StateView state() {
-        return Objects.requireNonNull(files, "the member is not open yet").machine().view();
+        return Objects.requireNonNull(files, "the member is not open yet")
+                .machine()
+                .view();
     }
 
     @Override

@@ -120,9 +120,11 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine machine, Stor
      * @param persistedIndex that of the member's last {@code RaftStatus}
      */
     public void close(long persistedIndex) {
-        try (wal; machine) {
+        try (wal;
+                machine) {
             var state = machine.view();
-            if (state.appliedIndex() <= persistedIndex && machine.flush()) state.store().checkpoint().saveBeforeClose();
+            if (state.appliedIndex() <= persistedIndex && machine.flush())
+                state.store().checkpoint().saveBeforeClose();
         }
     }
 }

@@ -94,7 +94,8 @@ record StoreOpener(
 
     private LogRollbackException logEndsBefore(StateMachine state) {
         return new LogRollbackException("the log in " + config.walDir() + " ends at entry " + log.lastIndex()
-                + ", but the store holds entry " + state.view().appliedIndex() + ": synced records of the log are missing"
+                + ", but the store holds entry " + state.view().appliedIndex()
+                + ": synced records of the log are missing"
                 + " (if no other member has the data, --force-new-cluster continues from the store)");
     }
 }

@@ -83,7 +83,9 @@ final class FaultInjectingMember implements MemberApi {
     @Override
     public RaftStatus status() {
         var status = member.status();
-        return leaderless ? new RaftStatus(status.role(), 0, status.term(), status.commitIndex(), status.persistedIndex()) : status;
+        return leaderless
+                ? new RaftStatus(status.role(), 0, status.term(), status.commitIndex(), status.persistedIndex())
+                : status;
     }
 
     @Override

@@ -79,7 +79,8 @@ final class Proposer {
         }
         steps.runOn(permit.isLong() ? Work.PAGE : Work.READ, () -> {
             if (permit.isLong()) command.requireBoundedWork(call.state());
-            if (verifies) member.state().proposals().verifyRecords(proposal.command, proposal.entry, call.permissions());
+            if (verifies)
+                member.state().proposals().verifyRecords(proposal.command, proposal.entry, call.permissions());
             proposal.checkSpace();
         });
     }

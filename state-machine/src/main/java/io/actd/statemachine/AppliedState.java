@@ -89,7 +89,8 @@ final class AppliedState implements State {
     private AppliedState(BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
         requireKnownBuckets(backend, options);
         this.backend = backend;
-        this.headers = headers; this.foreignFields = Commands.foreignFields(options.extensions());
+        this.headers = headers;
+        this.foreignFields = Commands.foreignFields(options.extensions());
         this.clock = environment.clock();
         long leaseBytes = LeaseTable.heapBytesOf(backend);
         environment.memory().requireRoomToLoad(leaseBytes, leaseBytes);

@@ -75,15 +75,13 @@ public final class StateMachine implements AutoCloseable {
     /** The open stores besides the current one, which await their installation or have been replaced. */
     private final Queue<BufferedBackend> otherStores = new ConcurrentLinkedQueue<>();
 
-
-
-
     private StateMachine(BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
-        this.environment = environment; this.options = options; this.headers = headers;
+        this.environment = environment;
+        this.options = options;
+        this.headers = headers;
         this.view = new StateView(AppliedState.load(backend, environment, options, headers), options);
         view.current.registerGauges(environment.memory());
     }
-
 
     /**
      * Loads the state from a backend and takes ownership of it. Blocking I/O.
@@ -103,8 +101,7 @@ public final class StateMachine implements AutoCloseable {
             Environment environment,
             Options options,
             ResponseHeaders headers) {
-        var state =
-                open(BufferedBackend.inMemory(), environment, options, headers);
+        var state = open(BufferedBackend.inMemory(), environment, options, headers);
         state.view.current.consistentIndex.advanceTo(snapshot.index(), snapshot.term());
         state.view.members().assume(snapshot.membership());
         state.view.store().damage().markCorrupt(reason);
@@ -112,7 +109,9 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** Returns the applied state, which any thread may read. */
-    public StateView view() { return view; }
+    public StateView view() {
+        return view;
+    }
 
     /** A store that is not in use: one that is ready to be installed, or one that was replaced. */
     public final class LoadedStore implements AutoCloseable {
@@ -160,7 +159,6 @@ public final class StateMachine implements AutoCloseable {
         }
     }
 
-
     /** Returns whether the key index is larger than {@link #REPLACED_INDEX}, so that the writer should free it before another is loaded. */
     public boolean mustReleaseIndex() {
         return !view.store().isIndexReleased()
@@ -188,12 +186,6 @@ public final class StateMachine implements AutoCloseable {
         return new LoadedStore(before);
     }
 
-
-
-
-
-
-
     /** Returns the applied index, its term and the membership as one consistent value. */
     public SnapshotMetadata snapshotMetadata() {
         return view.current.snapshotMetadata();
@@ -218,7 +210,8 @@ public final class StateMachine implements AutoCloseable {
                 case CONF_CHANGE -> applyConfChange(entry.payload());
             };
         } catch (CorruptStoreException e) {
-            if (!(e instanceof DamagedRecordException)) view.store().damage().markCorrupt(String.valueOf(e.getMessage()));
+            if (!(e instanceof DamagedRecordException))
+                view.store().damage().markCorrupt(String.valueOf(e.getMessage()));
             view.applyingSinceNanos.setRelease(0);
             throw e;
         }
@@ -229,7 +222,6 @@ public final class StateMachine implements AutoCloseable {
         view.applyingSinceNanos.setRelease(0);
         return applied;
     }
-
 
     private ApplyResult applyCommand(Payload payload) {
         if (payload.bytes().length == 0) return ApplyResult.NONE; // a new leader's no-op entry (§8, spec FM-15)
@@ -257,7 +249,8 @@ public final class StateMachine implements AutoCloseable {
         var change = ConfChanges.parse(payload.bytes());
         var state = view.current;
         var evaluator = new ConfChangeEvaluator(state.cluster, options.maxLearners());
-        return execute(change.getId(), 0, CommandCase.COMMAND_NOT_SET, () -> state.apply(evaluator.evaluate(change, state)));
+        return execute(
+                change.getId(), 0, CommandCase.COMMAND_NOT_SET, () -> state.apply(evaluator.evaluate(change, state)));
     }
 
     /** Observes what a command does to leases and history, so that it need not report that. */
@@ -299,17 +292,12 @@ public final class StateMachine implements AutoCloseable {
      */
     public boolean flush() {
         // The changes of an entry that has failed halfway must not become durable, and a flush may need the index.
-        if (view.applyingSinceNanos.get() != 0 || view.isCorrupt() || view.store().isIndexReleased()) return false;
+        if (view.applyingSinceNanos.get() != 0
+                || view.isCorrupt()
+                || view.store().isIndexReleased()) return false;
         view.current.prepareFlush();
         return view.current.backend.flushAll();
     }
-
-
-
-
-
-
-
 
     /**
      * Returns the result with which a step would answer this command without running it.
@@ -329,31 +317,15 @@ public final class StateMachine implements AutoCloseable {
         return execute(payload.requestId(), 0, CommandCase.COMMAND_NOT_SET, () -> state.keptResult(entry));
     }
 
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
     /** Closes the store, which loses what is not {@linkplain #flush flushed}. Call it after the last read has finished. */
-    @Override public void close() {
+    @Override
+    public void close() {
         try (var closer = Closer.create()) {
             for (var other : otherStores) closer.register(other::discard);
             closer.register(view.current.backend::discard);
             closer.register(view.readers::closeAll);
-        } catch (IOException e) { throw new UncheckedIOException(e); }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
-
-
 }

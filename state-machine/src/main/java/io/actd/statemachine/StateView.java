@@ -27,7 +27,10 @@ public final class StateView {
     final OpenReaders readers = new OpenReaders();
     private final StateMachine.Options options;
 
-    StateView(AppliedState initial, StateMachine.Options options) { this.current = initial; this.options = options; }
+    StateView(AppliedState initial, StateMachine.Options options) {
+        this.current = initial;
+        this.options = options;
+    }
 
     /** Returns the current state. Do not keep it, and use {@link #read} for anything that reads records. */
     public State current() {
@@ -131,5 +134,7 @@ public final class StateView {
     }
 
     /** Returns what a member does with a command before it proposes it. */
-    public Proposals proposals() { return new Proposals(this); }
+    public Proposals proposals() {
+        return new Proposals(this);
+    }
 }

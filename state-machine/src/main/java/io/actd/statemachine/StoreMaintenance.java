@@ -87,7 +87,8 @@ public record StoreMaintenance(StateView view) {
 
     /** Returns whether a command that needs this much space would exceed this member's space quota (spec MT-6). */
     public boolean exceedsQuota(long costBytes) {
-        long quotaBytes = view.options().quotaBytes(); return quotaBytes > 0 && costBytes > 0 && dbSizeBytes() + costBytes >= quotaBytes;
+        long quotaBytes = view.options().quotaBytes();
+        return quotaBytes > 0 && costBytes > 0 && dbSizeBytes() + costBytes >= quotaBytes;
     }
 
     /** Returns the revision of the store after some recent entries, by their index. All members must agree on them. */

@@ -225,8 +225,10 @@ class AlarmTest {
     }
 
     private static EtcdError quotaError(StateView state, InternalRaftRequest entry) {
-        return state.maintenance().exceedsQuota(
-                        Commands.decode(entry, List.of()).cost(state.current()).spaceBytes())
+        return state.maintenance()
+                        .exceedsQuota(Commands.decode(entry, List.of())
+                                .cost(state.current())
+                                .spaceBytes())
                 ? EtcdError.NO_SPACE
                 : null;
     }

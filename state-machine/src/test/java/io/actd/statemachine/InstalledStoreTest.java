@@ -157,7 +157,9 @@ class InstalledStoreTest {
     private static void assertEqualStates(StateMachine one, StateMachine other) {
         assertEquals(one.snapshotMetadata(), other.snapshotMetadata());
         assertEquals(one.view().members().all(), other.view().members().all());
-        assertEquals(one.view().alarms().active(AlarmType.NONE), other.view().alarms().active(AlarmType.NONE));
+        assertEquals(
+                one.view().alarms().active(AlarmType.NONE),
+                other.view().alarms().active(AlarmType.NONE));
         assertEquals(one.view().leases().all(), other.view().leases().all());
         for (var lease : one.view().leases().all()) {
             assertEquals(
@@ -166,7 +168,8 @@ class InstalledStoreTest {
         }
         long revision = one.view().store().revision();
         assertEquals(revision, other.view().store().revision());
-        assertEquals(one.view().store().compactedRevision(), other.view().store().compactedRevision());
+        assertEquals(
+                one.view().store().compactedRevision(), other.view().store().compactedRevision());
         for (long at = Math.max(1, one.view().store().compactedRevision()); at <= revision; at++) {
             var hash = hashKv(one, at);
             var otherHash = hashKv(other, at);
@@ -174,13 +177,16 @@ class InstalledStoreTest {
             if (hash.getCompactRevision() == otherHash.getCompactRevision()) assertEquals(hash, otherHash);
             else assertEquals(one.view().store().compactedRevision(), at);
             var all = KeyRange.of(TestRequests.bytes("a"), TestRequests.OPEN_END);
-            assertEquals(RangeResult.read(one.view().store(), all, at, 0), RangeResult.read(other.view().store(), all, at, 0));
+            assertEquals(
+                    RangeResult.read(one.view().store(), all, at, 0),
+                    RangeResult.read(other.view().store(), all, at, 0));
         }
     }
 
     private static HashKVResponse hashKv(StateMachine state, long revision) {
         var request = HashKVRequest.newBuilder().setRevision(revision).build();
-        return StateMachineFixture.ok(HashKVResponse.class, state.view().maintenance().hashKv(request));
+        return StateMachineFixture.ok(
+                HashKVResponse.class, state.view().maintenance().hashKv(request));
     }
 
     @Test
@@ -241,7 +247,8 @@ class InstalledStoreTest {
                 receiver.install(received(directories, receiver, snapshot)).close();
             }
             assertEquals(
-                    checkpoint == Checkpoint.SENT, receiver.view().store().checkpoint().wasLoaded());
+                    checkpoint == Checkpoint.SENT,
+                    receiver.view().store().checkpoint().wasLoaded());
             assertEqualStates(sender, receiver);
         }
     }

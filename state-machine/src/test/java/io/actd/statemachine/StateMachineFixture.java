@@ -64,7 +64,8 @@ public final class StateMachineFixture implements AutoCloseable {
     private final StateMachine.Options options;
     private final List<Entry> log = new ArrayList<>();
     private final List<ApplyResult> results = new ArrayList<>();
-    private StateMachine machine; private StateView state;
+    private StateMachine machine;
+    private StateView state;
 
     public StateMachineFixture(StateExtension... extensions) {
         this(OPTIONS.with(List.of(extensions)));
@@ -72,7 +73,8 @@ public final class StateMachineFixture implements AutoCloseable {
 
     public StateMachineFixture(StateMachine.Options options) {
         this.options = options;
-        this.machine = open(); this.state = machine.view();
+        this.machine = open();
+        this.state = machine.view();
     }
 
     /** A disk that fails on any use, because everything must be stored through the backend. */
@@ -89,9 +91,11 @@ public final class StateMachineFixture implements AutoCloseable {
         return StateMachine.open(new BufferedBackend(backend, environment.failpoints()), environment, options, HEADERS);
     }
 
-    public StateMachine writer() { return machine; }
+    public StateMachine writer() {
+        return machine;
+    }
 
-public StateView state() {
+    public StateView state() {
         return state;
     }
 
@@ -259,7 +263,8 @@ public StateView state() {
     /** Loses the unflushed state, reopens, and replays the rest of the log. Returns the results of the replay. */
     public List<ApplyResult> crash() {
         backend.crash();
-        machine = open(); state = machine.view();
+        machine = open();
+        state = machine.view();
         var repeated = new ArrayList<ApplyResult>();
         for (Entry entry : log.subList((int) state.appliedIndex(), log.size())) {
             // Entries come back from the log as bytes.
@@ -274,8 +279,11 @@ public StateView state() {
 
     /** Closes and opens again. */
     public void reopen() {
-        machine.flush(); machine.close(); backend.reopen();
-        machine = open(); state = machine.view();
+        machine.flush();
+        machine.close();
+        backend.reopen();
+        machine = open();
+        state = machine.view();
     }
 
     @Override

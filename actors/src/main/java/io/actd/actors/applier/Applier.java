@@ -145,7 +145,8 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
 
     private final ApplierDependencies dependencies;
     private final ActorRef<Report> owner;
-    private final StateMachine machine; private final StateView state;
+    private final StateMachine machine;
+    private final StateView state;
     private final PendingResponses pending;
     private final Clock clock;
     private final MemoryBudgets memory;
@@ -154,7 +155,6 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     private final ActorRef<StoreFlusher.Flushed> flushed;
     private final ArrayDeque<Entry> committed = new ArrayDeque<>();
     private final ArrayDeque<ReadAt> waitingReads = new ArrayDeque<>();
-
 
     /** Term of the last entry applied. */
     private long term;
@@ -173,7 +173,8 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
         super(context, timers);
         this.dependencies = dependencies;
         this.owner = owner;
-        this.machine = dependencies.machine(); this.state = machine.view();
+        this.machine = dependencies.machine();
+        this.state = machine.view();
         this.pending = dependencies.pending();
         this.clock = dependencies.environment().clock();
         this.memory = dependencies.environment().memory();
@@ -360,7 +361,12 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
 
     private void recordLatency(ApplyResult applied, long applyNanos) {
         if (applied.command() != CommandCase.COMMAND_NOT_SET)
-            dependencies.metrics().applied(Commands.name(applied.command()), !(applied.outcome() instanceof Outcome.Failure), applyNanos);
+            dependencies
+                    .metrics()
+                    .applied(
+                            Commands.name(applied.command()),
+                            !(applied.outcome() instanceof Outcome.Failure),
+                            applyNanos);
     }
 
     private void onInstall(ReceivedSnapshot snapshot) {
@@ -451,10 +457,14 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     private FlushState beginFlush(boolean pausesApplying) {
         flushDue = false;
         var applied = machine.snapshotMetadata();
-var batch = machine.beginFlush(() -> isPersisted(applied)); if (batch == null) return new Idle(); if (!isPersisted(applied)) owner.tell(new AwaitPersisted(applied.index()));
+        var batch = machine.beginFlush(() -> isPersisted(applied));
+        if (batch == null) return new Idle();
+        if (!isPersisted(applied)) owner.tell(new AwaitPersisted(applied.index()));
         return new Held(new StoreFlusher.Flush(batch, applied, flushed), pausesApplying);
     }
 
     /** Returns whether the WAL durably has all entries up to this one. Thread-safe. */
-    private boolean isPersisted(SnapshotMetadata applied) { return applied.index() <= dependencies.persistedIndex().getAsLong(); }
+    private boolean isPersisted(SnapshotMetadata applied) {
+        return applied.index() <= dependencies.persistedIndex().getAsLong();
+    }
 }

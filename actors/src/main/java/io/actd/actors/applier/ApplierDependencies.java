@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param onStoreChanged receives the store's fault whenever that changes or a snapshot is installed, before any waiting call continues
  */
 public record ApplierDependencies(
-        StateMachine machine, LongSupplier persistedIndex,
+        StateMachine machine,
+        LongSupplier persistedIndex,
         PendingResponses pending,
         ReadExecutor readExecutor,
         ActorRef<WatchHub.Command> watchHub,

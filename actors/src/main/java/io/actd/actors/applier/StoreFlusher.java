@@ -327,10 +327,12 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
      */
     private void defragmentIfNeeded() {
         var space = state.store().space();
-        boolean outOfSpace = state.alarms().any(AlarmType.NOSPACE) || state.maintenance().exceedsQuota(1);
+        boolean outOfSpace =
+                state.alarms().any(AlarmType.NOSPACE) || state.maintenance().exceedsQuota(1);
         if (space.reclaimableBytes() > space.maxWastedBytes()) defragment(true);
         // Garbage is cheaper to keep than to free, as long as the store fills less than half of its quota.
-        else if (space.isFragmented(outOfSpace)) defragment(outOfSpace || state.maintenance().exceedsQuota(space.sizeBytes()));
+        else if (space.isFragmented(outOfSpace))
+            defragment(outOfSpace || state.maintenance().exceedsQuota(space.sizeBytes()));
     }
 
     /**

@@ -240,7 +240,8 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
     }
 
     private void markCorrupt() {
-        if (!member.state().isCorrupt()) member.state().maintenance().markCorrupt("its data differs from the majority's");
+        if (!member.state().isCorrupt())
+            member.state().maintenance().markCorrupt("its data differs from the majority's");
     }
 
     /** Returns the CORRUPT alarms that name a replica or a removed member, if the cluster has replicas. */

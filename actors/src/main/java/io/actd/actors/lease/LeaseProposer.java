@@ -97,6 +97,7 @@ record LeaseProposer(ProposalApi log, ReadApi reads, ActorRef<Lessor.Command> le
     }
 
     private CommandPayload command(InternalRaftRequest.Builder request) {
-        return log.internalCommand(request.setUnixMillis(reads.state().proposals().unixMillis()));
+        return log.internalCommand(
+                request.setUnixMillis(reads.state().proposals().unixMillis()));
     }
 }

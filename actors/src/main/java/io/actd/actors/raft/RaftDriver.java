@@ -166,8 +166,12 @@ final class RaftDriver {
         boolean newTerm = core.currentTerm() != status.term();
         boolean newRole = newTerm || core.role() != status.role();
         boolean newLeader = newTerm || core.leader() != status.leader();
-        if (!newRole && !newLeader && core.commitIndex() == status.commitIndex() && core.persistedIndex() == status.persistedIndex()) return;
-        status = new RaftStatus(core.role(), core.leader(), core.currentTerm(), core.commitIndex(), core.persistedIndex());
+        if (!newRole
+                && !newLeader
+                && core.commitIndex() == status.commitIndex()
+                && core.persistedIndex() == status.persistedIndex()) return;
+        status = new RaftStatus(
+                core.role(), core.leader(), core.currentTerm(), core.commitIndex(), core.persistedIndex());
         if (newRole) logRole();
         dependencies.onStatus().accept(status);
         if (newLeader && status.hasLeader()) requests.onLeaderElected();

@@ -97,7 +97,9 @@ class SnapshotInstallTest {
         var flusher = kit.spawn(
                 StoreFlusher.create(files, pacing, Clock.system(), MemberMetrics.NONE), StoreFlusher.DISPATCHER);
         applier = kit.spawn(Applier.create(
-                new ApplierDependencies(state, () -> Long.MAX_VALUE,
+                new ApplierDependencies(
+                        state,
+                        () -> Long.MAX_VALUE,
                         new PendingResponses(100, environment.memory()),
                         new ReadExecutor(Runnable::run),
                         hub.ref(),
@@ -142,7 +144,8 @@ class SnapshotInstallTest {
     }
 
     private void applyTo(int index) {
-        applier.tell(new Applier.Apply(List.copyOf(log.subList((int) state.view().appliedIndex(), index))));
+        applier.tell(
+                new Applier.Apply(List.copyOf(log.subList((int) state.view().appliedIndex(), index))));
         awaitApplied(index);
     }
 
@@ -304,7 +307,8 @@ class SnapshotInstallTest {
                 .close();
         assertEquals(30, state.view().store().keyCount());
         assertEquals(
-                leader.view().store().space().sizeInUseBytes(), state.view().store().space().sizeInUseBytes());
+                leader.view().store().space().sizeInUseBytes(),
+                state.view().store().space().sizeInUseBytes());
         leader.close();
     }
 

@@ -64,7 +64,8 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     private static final long MEMBER = 7;
     private static final long CLUSTER = 9;
 
-    private final StateMachine machine; private final StateView state;
+    private final StateMachine machine;
+    private final StateView state;
     private final PeerConnections connections = new PeerConnections(Clock.system(), Duration.ofSeconds(2));
     private final AtomicLong requestIds = new AtomicLong(100);
     private final List<InternalRaftRequest> proposed = new ArrayList<>();
@@ -89,7 +90,8 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
         var environment = new Environment(Clock.system(), noDisk(), new SplittableRandom(1), failpoints);
         memory = environment.memory();
         machine = StateMachine.open(
-                new BufferedBackend(engine, failpoints), environment, StateMachine.Options.DEFAULTS, this::header); state = machine.view();
+                new BufferedBackend(engine, failpoints), environment, StateMachine.Options.DEFAULTS, this::header);
+        state = machine.view();
         index = state.appliedIndex();
     }
 
@@ -353,7 +355,8 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
 
     @Override
     public void close() {
-        machine.flush(); machine.close();
+        machine.flush();
+        machine.close();
     }
 
     @Override

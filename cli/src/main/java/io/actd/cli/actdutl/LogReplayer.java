@@ -34,7 +34,8 @@ final class LogReplayer implements AutoCloseable {
     private static final long EXACT_REVISIONS = 3000;
 
     private final BufferedBackend backend;
-    private final StateMachine machine; private final StateView state;
+    private final StateMachine machine;
+    private final StateView state;
     /** Null if the series has only snapshots. */
     private final @Nullable SeriesReader changes;
 
@@ -44,7 +45,8 @@ final class LogReplayer implements AutoCloseable {
     LogReplayer(BackupSeries series, SavedSnapshot snapshot, StoreBuilder store) {
         store.finish(); // writes the applied index
         this.backend = new BufferedBackend(store.flush(), DataDirBuilder.ENVIRONMENT.failpoints());
-        this.machine = open(backend); this.state = machine.view();
+        this.machine = open(backend);
+        this.state = machine.view();
         this.changes = series.changes().isEmpty() ? null : series.changesAfter(snapshot);
     }
 
@@ -161,7 +163,8 @@ final class LogReplayer implements AutoCloseable {
 
     /** Writes the buffered records, and then removes those that are compacted, so that a long log does not fill the disk. */
     static void flush(StateMachine machine) {
-        machine.flush(); var store = machine.view().store();
+        machine.flush();
+        var store = machine.view().store();
         for (var compaction = store.compactor().nextRunnable();
                 compaction != null;
                 compaction = store.compactor().nextRunnable()) {
@@ -170,7 +173,6 @@ final class LogReplayer implements AutoCloseable {
         }
         if (store.space().isFragmented(false)) store.space().defragment(false, nanos -> {});
     }
-
 
     @Override
     public void close() throws IOException {

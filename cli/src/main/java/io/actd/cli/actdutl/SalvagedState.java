@@ -33,7 +33,8 @@ import java.util.TreeSet;
  */
 final class SalvagedState {
     private final BufferedBackend backend;
-    private final StateMachine machine; private final StateView state;
+    private final StateMachine machine;
+    private final StateView state;
     private final RevisionCopier revisions;
     private final Set<ByteString> uncertain = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
     private boolean diverged;
@@ -42,7 +43,8 @@ final class SalvagedState {
     SalvagedState(StoreBuilder store, RevisionCopier revisions) {
         store.finish(); // writes the applied index
         this.backend = new BufferedBackend(store.flush(), ENVIRONMENT.failpoints());
-        this.machine = LogReplayer.open(backend); this.state = machine.view();
+        this.machine = LogReplayer.open(backend);
+        this.state = machine.view();
         this.revisions = revisions;
         this.diverged = revisions.unnamedRevision() > 0;
     }

@@ -201,8 +201,8 @@ class ActdutlTest {
             state.apply(new Entry(1, 1, Entry.Type.NORMAL, CommandPayload.of(command.build())));
             for (var type : alarms) {
                 command.getAlarmBuilder().setAction(AlarmAction.ACTIVATE).setAlarm(type);
-                state.apply(
-                        new Entry(1, state.view().appliedIndex() + 1, Entry.Type.NORMAL, CommandPayload.of(command.build())));
+                state.apply(new Entry(
+                        1, state.view().appliedIndex() + 1, Entry.Type.NORMAL, CommandPayload.of(command.build())));
             }
             state.flush();
             try (var chunks = BoltSnapshot.of(state.view());

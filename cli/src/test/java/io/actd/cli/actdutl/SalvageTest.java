@@ -467,7 +467,8 @@ class SalvageTest {
         var expected = new TreeMap<>(model);
         var actual = new TreeMap<String, String>();
         try (var state = open(salvaged)) {
-            for (var keys = state.view().store()
+            for (var keys = state.view()
+                            .store()
                             .index()
                             .keys(KeyRange.of(bytes("a"), bytes("z")))
                             .ascending();

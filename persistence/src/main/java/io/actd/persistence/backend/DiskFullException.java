@@ -8,5 +8,7 @@ public final class DiskFullException extends UncheckedIOException {
     private static final long serialVersionUID = 1L;
 
     /** Creates the exception with a message that names the database. */
-    public DiskFullException(String reason, Exception cause) { super(reason, new IOException(cause)); }
+    public DiskFullException(String reason, Exception cause) {
+        super(reason, new IOException(cause));
+    }
 }

@@ -44,7 +44,8 @@ public record StatusReport(StatusRequest request, boolean asksForRequestIds) imp
                 .setIsLearner(call.member().isLearner())
                 .setDowngradeInfo(state.members().downgradeInfo());
         var storage = state.members().storageVersion();
-        boolean confirms = asksForRequestIds && state.proposals().knowsField(InternalRaftRequest.CLIENT_REQUEST_ID_FIELD_NUMBER);
+        boolean confirms =
+                asksForRequestIds && state.proposals().knowsField(InternalRaftRequest.CLIENT_REQUEST_ID_FIELD_NUMBER);
         if (storage != null) response.setStorageVersion(storage + (confirms ? RequestId.SUPPORTED_SUFFIX : ""));
         if (!raft.hasLeader()) response.addErrors(EtcdError.NO_LEADER.text());
         var error = call.member().serviceError();

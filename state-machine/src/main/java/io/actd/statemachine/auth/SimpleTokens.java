@@ -97,5 +97,7 @@ public final class SimpleTokens {
     }
 
     /** Returns the tokens of a state. */
-    public static SimpleTokens of(State state) { return state.table(AuthTable.class).tokens(); }
+    public static SimpleTokens of(State state) {
+        return state.table(AuthTable.class).tokens();
+    }
 }

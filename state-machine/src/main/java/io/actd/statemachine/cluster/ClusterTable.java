@@ -245,8 +245,8 @@ public final class ClusterTable {
     /** Spec OP-53. */
     private ServerVersion requireSupported(ServerVersion decided) {
         if (decided.isObsolete())
-            throw new IllegalStateException("the cluster version " + decided
-                    + " is older than actd " + ServerVersion.OLDEST_ACTD + ", and is not supported");
+            throw new IllegalStateException("the cluster version " + decided + " is older than actd "
+                    + ServerVersion.OLDEST_ACTD + ", and is not supported");
         if (serverVersion.compareTo(decided) >= 0) return decided;
         throw new IllegalStateException("invalid downgrade; server version is lower than determined cluster version: "
                 + serverVersion + " < " + decided + "; " + remedy(decided));

@@ -84,7 +84,6 @@ public final class EtcdMembers {
         return result;
     }
 
-
     /**
      * Applies a conf change or the attributes of a member, and ignores other entries.
      *

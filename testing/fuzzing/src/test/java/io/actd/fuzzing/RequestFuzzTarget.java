@@ -128,10 +128,12 @@ public abstract class RequestFuzzTarget extends FuzzTarget {
         var user = (request.flags & AS_TENANT) == 0
                 ? AuthInfo.MEMBER
                 : new AuthInfo("a", state.view().auth().revision());
-        var caller = new AuthChecks(state.view().auth(), () -> user, state.view().leases(), AuthChecks.Mode.FULL);
+        var caller =
+                new AuthChecks(state.view().auth(), () -> user, state.view().leases(), AuthChecks.Mode.FULL);
         try {
             operation.validate(LIMITS);
-            if (state.view().auth().enabled()) operation.authorize(caller, state.view().current());
+            if (state.view().auth().enabled())
+                operation.authorize(caller, state.view().current());
             operation.cost(state.view().current());
             if (operation instanceof DelegatingOperation variant
                     && !(operation instanceof Query)
@@ -155,7 +157,8 @@ public abstract class RequestFuzzTarget extends FuzzTarget {
         long index = state.view().appliedIndex() + 1;
         var entry = InternalRaftRequest.newBuilder().setUnixMillis(SampleState.MILLIS + 1000 * index);
         entry.getHeaderBuilder().setID(index).setUsername(user.user()).setAuthRevision(user.authRevision());
-        command.withLease(() -> index, state.view().options().minLeaseTtlSeconds()).encode(entry);
+        command.withLease(() -> index, state.view().options().minLeaseTtlSeconds())
+                .encode(entry);
         state.view().proposals().prepare(entry, command, withId ? RequestId.parse(SampleState.MILLIS + "-a") : null);
         var before = contents(state);
         var result = SampleState.apply(state, Payload.of(entry.build().toByteArray()));

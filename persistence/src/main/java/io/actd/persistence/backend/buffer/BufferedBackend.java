@@ -54,7 +54,9 @@ public final class BufferedBackend implements AutoCloseable {
     }
 
     /** Returns an empty buffer without a backend, which must never be flushed. */
-    public static BufferedBackend inMemory() { return new BufferedBackend(new EmptyBackend(), new Failpoints()); }
+    public static BufferedBackend inMemory() {
+        return new BufferedBackend(new EmptyBackend(), new Failpoints());
+    }
 
     /** Returns the backend behind the buffer, for its maintenance. Records must be read and written through this object instead. */
     public Backend stored() {
@@ -194,7 +196,6 @@ public final class BufferedBackend implements AutoCloseable {
         var stored = delegate.describe(from, to);
         return stored != null ? stored : RecordBlock.read(scan(Bucket.KEY, from, to));
     }
-
 
     /**
      * Moves everything buffered so far into a flush batch. Must be called between two commands.

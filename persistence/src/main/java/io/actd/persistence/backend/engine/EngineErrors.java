@@ -27,7 +27,10 @@ final class EngineErrors {
         var reason = (opening ? "cannot open " : "") + engine + " in " + directory + ": " + failure.getMessage();
         // The operator chooses the path, which may contain any of these words.
         var text = String.valueOf(failure.getMessage()).replace(directory.toString(), "");
-        if (DAMAGE.matcher(text).find() || (opening && text.contains("Input/output error"))) return new CorruptStoreException(reason);
-        return text.contains(NO_SPACE) ? new DiskFullException(reason, failure) : new UncheckedIOException(reason, new IOException(failure));
+        if (DAMAGE.matcher(text).find() || (opening && text.contains("Input/output error")))
+            return new CorruptStoreException(reason);
+        return text.contains(NO_SPACE)
+                ? new DiskFullException(reason, failure)
+                : new UncheckedIOException(reason, new IOException(failure));
     }
 }

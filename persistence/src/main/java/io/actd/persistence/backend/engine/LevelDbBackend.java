@@ -81,7 +81,6 @@ public final class LevelDbBackend implements Backend {
     /** The engines' files that hold no records. They take hundreds of kilobytes even in an empty database. */
     private static final Pattern BOOKKEEPING = Pattern.compile("(MANIFEST|OPTIONS)-.*|LOG(\\.old.*)?|LIVE-LOGS");
 
-
     /** How much of its tables a database reads when it is opened. Reading more would make the start depend on the size of the store. */
     private static final long PROBE_BYTES = 128 << 20;
 
@@ -446,7 +445,8 @@ public final class LevelDbBackend implements Backend {
     private void guarded(UncheckedIo.Action call) {
         guard.enter();
         try {
-            call.run(); } catch (IOException | DBException e) {
+            call.run();
+        } catch (IOException | DBException e) {
             throw wrapFailure(e);
         } finally {
             guard.exit();
@@ -455,7 +455,9 @@ public final class LevelDbBackend implements Backend {
 
     private UncheckedIOException wrapFailure(Exception e) {
         var failure = EngineErrors.translate(e, engine, directory.toPath(), /* opening= */ false);
-        return failure instanceof CorruptStoreException ? damage.reportTableDamage(String.valueOf(failure.getMessage())) : failure;
+        return failure instanceof CorruptStoreException
+                ? damage.reportTableDamage(String.valueOf(failure.getMessage()))
+                : failure;
     }
 
     private static byte[] withPrefix(Bucket bucket, byte[] key) {

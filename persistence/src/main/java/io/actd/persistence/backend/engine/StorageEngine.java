@@ -56,7 +56,8 @@ public enum StorageEngine {
     public static Optional<StorageEngine> of(Path directory) {
         if (!directory.resolve("CURRENT").toFile().exists()) return Optional.empty();
         // Only RocksDB writes these files, and it can do without each of them.
-        var ofRocksDb = directory.toFile().list((parent, name) -> name.equals("IDENTITY") || name.startsWith("OPTIONS-"));
+        var ofRocksDb =
+                directory.toFile().list((parent, name) -> name.equals("IDENTITY") || name.startsWith("OPTIONS-"));
         return Optional.of(ofRocksDb != null && ofRocksDb.length > 0 ? ROCKSDB : LEVELDB);
     }
 

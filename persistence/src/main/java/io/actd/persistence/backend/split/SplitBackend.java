@@ -186,8 +186,8 @@ public final class SplitBackend implements Backend {
 
             try (var own = main.scan(Bucket.KEY, FIRST, Watermark.KEY)) {
                 if (own.next()) {
-                    var reason = "the store in " + directory
-                            + " is older than actd " + ServerVersion.OLDEST_ACTD + ", and is not supported: it has its revisions in the main database";
+                    var reason = "the store in " + directory + " is older than actd " + ServerVersion.OLDEST_ACTD
+                            + ", and is not supported: it has its revisions in the main database";
                     throw new UncheckedIOException(reason, new IOException(reason));
                 }
             }

@@ -533,6 +533,9 @@ final class LevelDbBackendTest {
     @Test
     void directoryNamedLikeAnError_isNotTakenForDamage() {
         var failure = new IOException("IO error: /Corruption/db/LOCK: Permission denied");
-        assertEquals(UncheckedIOException.class, EngineErrors.translate(failure, engine, Path.of("/Corruption/db"), true).getClass());
+        assertEquals(
+                UncheckedIOException.class,
+                EngineErrors.translate(failure, engine, Path.of("/Corruption/db"), true)
+                        .getClass());
     }
 }

@@ -42,7 +42,8 @@ class SnapshotFileFuzzTest extends FuzzTarget {
     void save(@TempDir Path directory) {
         path = directory.resolve("snapshot.db");
         var file = new ByteArrayOutputStream();
-        try (var snapshot = BoltSnapshot.of(SampleState.create(new MemoryBackend()).view())) {
+        try (var snapshot =
+                BoltSnapshot.of(SampleState.create(new MemoryBackend()).view())) {
             for (var chunk = snapshot.next(); chunk != null; chunk = snapshot.next()) file.writeBytes(chunk.bytes());
         }
         original = file.toByteArray();

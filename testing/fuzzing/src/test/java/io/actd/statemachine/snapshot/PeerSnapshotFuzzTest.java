@@ -39,8 +39,8 @@ class PeerSnapshotFuzzTest extends FuzzTarget {
     private final byte[] original;
 
     PeerSnapshotFuzzTest() {
-        try (var encoder =
-                SnapshotEncoder.of(SampleState.create(new MemoryBackend()).view(), CLUSTER_ID, SnapshotEncoder.CHUNK_BYTES)) {
+        try (var encoder = SnapshotEncoder.of(
+                SampleState.create(new MemoryBackend()).view(), CLUSTER_ID, SnapshotEncoder.CHUNK_BYTES)) {
             var chunk = encoder.next().bytes();
             metadata = encoder.metadata();
             original = Arrays.copyOf(chunk, chunk.length - SnapshotEncoder.CHECKSUM_BYTES);
