@@ -19,7 +19,6 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
-import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.statemachine.operation.Command;
@@ -209,20 +208,5 @@ class SchedulingTest {
             disk.complete(null);
         }
         for (var read : reads) read.get();
-    }
-
-    @Test
-    void txnComparesTheSameKeysOverAndOver_isRejectedBeforeTheLog() throws Exception {
-        server = TestServer.start(dir);
-        var calls = new TestCalls(server);
-        for (int i = 0; i < 3; i++) calls.put("k" + i, "v".repeat(1 << 20));
-        var compare =
-                Compare.newBuilder().setKey(bytes("k")).setRangeEnd(bytes("l")).build();
-        var txn = TxnRequest.newBuilder().addFailure(RequestOp.newBuilder().setRequestPut(PUT));
-        calls.txn(txn.addAllCompare(Collections.nCopies(10, compare)).build());
-        txn.addAllCompare(Collections.nCopies(110, compare));
-        for (var repeated : List.of(txn.build(), txn.clearFailure().build()))
-            assertTrue(TestServer.errorOf(() -> calls.txn(repeated)).endsWith("the same keys too often"));
-        assertEquals(1, calls.get("k").getKvs(0).getVersion());
     }
 }

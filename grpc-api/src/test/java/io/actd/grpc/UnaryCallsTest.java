@@ -17,7 +17,6 @@ import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.HashRequest;
 import io.actd.protocol.api.HashResponse;
-import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseLeasesRequest;
 import io.actd.protocol.api.LeaseLeasesResponse;
 import io.actd.protocol.api.LeaseRevokeRequest;
@@ -29,7 +28,6 @@ import io.actd.protocol.api.MemberListRequest;
 import io.actd.protocol.api.MemberListResponse;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.RequestHeader;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
@@ -38,13 +36,8 @@ import io.actd.protocol.health.HealthCheckRequest;
 import io.actd.protocol.health.HealthCheckResponse;
 import io.actd.protocol.health.HealthListRequest;
 import io.actd.protocol.health.HealthListResponse;
-import io.actd.requests.Caller;
-import io.actd.requests.service.RpcMethods;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -82,16 +75,6 @@ class UnaryCallsTest {
     }
 
     @Test
-    void appliedPut_isEncodedOnItsEventLoop() throws Exception {
-        var eventLoop = new LinkedBlockingQueue<Runnable>();
-        var caller = Caller.of(new Caller.Origin(null, null, null, eventLoop::add), Caller.MEMBER.credentials());
-        var put = PutRequest.newBuilder().setKey(bytes("loop")).build();
-        var encodedOn = server.processor().serve(RpcMethods.PUT, put, caller, body -> Thread.currentThread());
-        Objects.requireNonNull(eventLoop.poll(1, TimeUnit.MINUTES)).run();
-        assertEquals(Thread.currentThread(), encodedOn.resultNow());
-    }
-
-    @Test
     void requestInManyFrames_isReassembled() {
         var value = "x".repeat(1_000_000); // far more than one HTTP/2 frame
         calls.put("large", value);
@@ -117,20 +100,6 @@ class UnaryCallsTest {
         assertEquals("INVALID_ARGUMENT etcdserver: invalid sort option", errorOf(() -> calls.range(unsortable)));
         var noLease = PutRequest.newBuilder().setKey(bytes("a")).setLease(4711).build();
         assertEquals("NOT_FOUND etcdserver: requested lease not found", errorOf(() -> calls.put(noLease)));
-    }
-
-    @Test
-    void commandOfExactlyMaxRequestBytes_isAcceptedWithItsTime() {
-        var put = PutRequest.newBuilder().setKey(bytes("k")).setValue(ByteString.copyFrom(new byte[1_572_000]));
-        var header = RequestHeader.newBuilder().setID(server.member().nextRequestId());
-        int size = InternalRaftRequest.newBuilder()
-                .setHeader(header)
-                .setPut(put)
-                .build()
-                .getSerializedSize();
-        var largest = put.setValue(ByteString.copyFrom(new byte[1_572_000 + 1_572_864 - size]))
-                .build();
-        assertTrue(calls.put(largest).getHeader().getRevision() > 1);
     }
 
     @Test

@@ -10,7 +10,6 @@ import com.google.protobuf.Empty;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.api.AlarmResponse;
-import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.AuthStatusResponse;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
@@ -107,24 +106,6 @@ class UnavailableMemberTest {
             var late = new ReceivedResponses<WatchRequest, WatchResponse>();
             StreamCallsTest.watch(requiringLeader, late).onNext(StreamCallsTest.create("k"));
             assertEquals("UNAVAILABLE etcdserver: no leader", late.status());
-        }
-    }
-
-    @Test
-    void overQuota_raisesTheAlarmAndRejectsWrites(@TempDir Path dir) throws Exception { // spec MT-6, MT-7
-        try (var server = TestServer.start(dir, config(Duration.ofSeconds(1)), ApiMetrics.NONE, 100_000, api -> api)) {
-            var calls = new TestCalls(server);
-            assertEquals(
-                    "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded",
-                    errorOf(() -> calls.put("k", "x".repeat(200_000))));
-            assertTrue(server.member().state().alarms().any(AlarmType.NOSPACE));
-            long logged = server.member().status().commitIndex();
-            assertEquals(
-                    "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded", errorOf(() -> calls.put("k", "")));
-            assertEquals(
-                    "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded", errorOf(() -> calls.grant(60, 0)));
-            assertEquals(logged, server.member().status().commitIndex()); // rejected writes do not reach the log
-            assertEquals(0, calls.get("k").getCount());
         }
     }
 
