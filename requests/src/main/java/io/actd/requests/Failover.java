@@ -1,7 +1,6 @@
 package io.actd.requests;
 
-import com.google.common.base.Ticker;
-import com.google.common.cache.CacheBuilder;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.actd.actors.api.Fitness;
 import io.actd.actors.api.Problem;
 import io.actd.actors.member.MemberApi;
@@ -80,15 +79,11 @@ final class Failover {
         this.member = member;
         this.suspectNanos = electionTimeout.toNanos() / 3;
         this.maxQueuedNanos = 2 * electionTimeout.toNanos();
-        this.refused = CacheBuilder.newBuilder()
+        this.refused = Caffeine.newBuilder()
+                .executor(Runnable::run)
                 .maximumSize(MAX_REMEMBERED_CALLS)
                 .expireAfterAccess(Duration.ofSeconds(5))
-                .ticker(new Ticker() {
-                    @Override
-                    public long read() {
-                        return member.state().current().clock().nanoTime();
-                    }
-                })
+                .ticker(() -> member.state().current().clock().nanoTime())
                 .<Integer, Attempts>build()
                 .asMap();
         member.onFitnessChanged(() -> openCalls().forEach(this::checkOpen));

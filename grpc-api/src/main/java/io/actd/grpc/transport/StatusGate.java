@@ -1,6 +1,6 @@
 package io.actd.grpc.transport;
 
-import com.google.common.cache.CacheBuilder;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.actd.grpc.config.HttpHandler;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.scheduler.Client;
@@ -34,7 +34,8 @@ public final class StatusGate {
 
     private final Set<String> statusPaths = new HashSet<>();
     /** How many of the next HTTP/2 connections from each address are rejected. */
-    private final Map<Client, Integer> reconnections = CacheBuilder.newBuilder()
+    private final Map<Client, Integer> reconnections = Caffeine.newBuilder()
+            .executor(Runnable::run)
             .expireAfterWrite(Duration.ofSeconds(2))
             .<Client, Integer>build()
             .asMap();

@@ -1,6 +1,6 @@
 package io.actd.requests.kv;
 
-import com.google.common.cache.CacheBuilder;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.Message;
 import io.actd.actors.watch.DeferredWatchResponse;
 import io.actd.persistence.backend.BackendClosedException;
@@ -35,8 +35,11 @@ import org.jspecify.annotations.Nullable;
 record StoredEvents(DeferredWatchResponse response, Call call) implements ResponseBody.Streamed {
     private record EventId(ResponseFormat encoding, long revision, int sub, boolean hasPrevKv) {}
 
-    private static final Shared<Map<EventId, byte[]>> LARGE_EVENTS = new Shared<>(processor ->
-            CacheBuilder.newBuilder().weakValues().<EventId, byte[]>build().asMap());
+    private static final Shared<Map<EventId, byte[]>> LARGE_EVENTS = new Shared<>(processor -> Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .weakValues()
+            .<EventId, byte[]>build()
+            .asMap());
 
     @Override
     public Message message() {

@@ -2,9 +2,9 @@ package io.actd.extensions.registry.dns;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.common.base.Throwables;
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import io.actd.actors.peer.RateLimitedLogger;
 import io.actd.extensions.registry.dns.Zone.RecordSet;
@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -85,15 +86,15 @@ final class HostResolver {
     }
 
     private final Executor executor;
-    private final Cache<Question, Entry> cache = CacheBuilder.newBuilder()
-            .concurrencyLevel(1)
+    private final Cache<Question, Entry> cache = Caffeine.newBuilder()
+            .executor(Runnable::run)
             .maximumWeight(MAX_CACHE_BYTES)
             .<Question, Entry>weigher((question, entry) ->
                     ENTRY_BYTES + ADDRESS_BYTES * entry.addresses().size())
             .build();
 
-    /** The running lookups. Each future completes when queries should no longer wait. Guarded by this. */
-    private final Map<Question, CompletableFuture<Boolean>> lookups = new HashMap<>();
+    /** The running lookups. Each future completes with its result, or empty when queries should no longer wait. Guarded by this. */
+    private final Map<Question, CompletableFuture<Optional<Entry>>> lookups = new HashMap<>();
 
     private final Semaphore waitingQueries = new Semaphore(MAX_WAITING_QUERIES);
     private final @Nullable LookupSession session;
@@ -133,9 +134,10 @@ final class HostResolver {
         var question = new Question(name, type);
         var lookup = refresh(question, MAX_LOOKUPS);
         if (lookup == null || !waitingQueries.tryAcquire()) return completedFuture(known(question));
-        return lookup.thenApply(ended -> {
+        return lookup.thenApply(result -> {
             waitingQueries.release();
-            return known(question);
+            // A full cache may not have admitted the result.
+            return result.map(this::records).orElseGet(() -> known(question));
         });
     }
 
@@ -148,19 +150,22 @@ final class HostResolver {
 
     private RecordSet known(Question question) {
         var entry = cache.getIfPresent(question);
-        if (entry == null) return NONE;
+        return entry == null ? NONE : records(entry);
+    }
+
+    private RecordSet records(Entry entry) {
         long leftNanos = entry.expiryNanos() - clock.nanoTime();
         if (leftNanos < -MAX_STALE_NANOS) return NONE;
         return new RecordSet(Math.max(0, TimeUnit.NANOSECONDS.toSeconds(leftNanos)), entry.addresses());
     }
 
     /** Returns the running lookup, or null if none is needed or possible. */
-    private synchronized @Nullable CompletableFuture<Boolean> refresh(Question question, int maxLookups) {
+    private synchronized @Nullable CompletableFuture<Optional<Entry>> refresh(Question question, int maxLookups) {
         var entry = cache.getIfPresent(question);
         if (session == null || (entry != null && entry.refreshNanos() - clock.nanoTime() > 0)) return null;
         var running = lookups.get(question);
         if (running != null || lookups.size() >= maxLookups) return running;
-        var ended = new CompletableFuture<Boolean>();
+        var ended = new CompletableFuture<Optional<Entry>>();
         lookups.put(question, ended);
         // lookupAsync reads the hosts file on the calling thread.
         completedFuture(session)
@@ -170,9 +175,9 @@ final class HostResolver {
                 .exceptionally(failure -> notFound(question, Throwables.getRootCause(failure)))
                 .thenAccept(result -> {
                     store(question, result);
-                    ended.complete(true);
+                    ended.complete(Optional.of(result));
                 });
-        return ended.completeOnTimeout(false, maxWait.toNanos(), TimeUnit.NANOSECONDS);
+        return ended.completeOnTimeout(Optional.empty(), maxWait.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private synchronized void store(Question question, Entry entry) {
