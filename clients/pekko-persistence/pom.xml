@@ -16,6 +16,7 @@
 
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-pekko</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence_${scala.binary.version}</artifactId><version>${pekko.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-query_${scala.binary.version}</artifactId><version>${pekko.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-projection-core_${scala.binary.version}</artifactId><version>${pekko.projection.version}</version><scope>provided</scope></dependency>
