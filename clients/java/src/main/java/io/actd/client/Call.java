@@ -50,6 +50,26 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         AT_MOST_ONCE
     }
 
+    /** The phases of a call, in their order. Only a backoff returns to the phase before it. */
+    private enum State {
+        /** Waits to learn whether the cluster supports request IDs. A request that needs no extension skips this. */
+        PROBING,
+        /** Waits before it probes again, because the cluster has not decided its version yet. */
+        PROBE_BACKOFF,
+        /** Starts an attempt whenever the previous one has failed or is overdue. */
+        SENDING,
+        /** Like {@link #SENDING}, and also starts an attempt when the backoff ends. */
+        RETRY_BACKOFF,
+        /** The deadline has passed. Waits for the cancelled attempts to close, which shows whether they were sent. */
+        TIMED_OUT,
+        /** The future is complete. */
+        CLOSED;
+
+        boolean isBackoff() {
+            return this == PROBE_BACKOFF || this == RETRY_BACKOFF;
+        }
+    }
+
     static final Metadata.Key<String> TOKEN = header("token");
     private static final Metadata.Key<String> HAS_LEADER = header("hasleader");
     private static final Metadata.Key<String> REQUEST_ID = header(RequestId.HEADER);
@@ -81,13 +101,14 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private final List<Attempt> running = new ArrayList<>(2);
     private final Set<Endpoint> tried = new HashSet<>(4);
     private final Map<String, String> failures = new LinkedHashMap<>(4);
-    private boolean finished;
+    private State state;
+    /** Whether an attempt that has closed may have been executed. It never becomes false again. */
     private boolean mayBeExecuted;
-    private boolean backingOff;
+    /** The nanoTime at which the backoff ends. It is valid only during one. */
     private long resumeAt;
+
     private int rounds;
     private int logins;
-    private boolean awaitingProbe;
     private @Nullable String requestId;
     private int newIds;
 
@@ -116,6 +137,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         this.deadline = System.nanoTime() + timeout.toNanos();
         this.nextTickNanos = deadline;
         this.hedgeDelayNanos = Math.min(calls.settings().hedgeDelay().toNanos(), timeout.toNanos() / 3);
+        this.state = wantsId() || needsExtensions() ? State.PROBING : State.SENDING;
     }
 
     /**
@@ -137,27 +159,40 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         if (nanos - nextTickNanos < 0) nextTickNanos = nanos;
     }
 
+    /** Starts the call, or continues it after a backoff. */
     void start() {
-        // Lease calls are retried even without an ID. But a second grant leaves an unused lease, and a second
-        // revocation may hit a new lease with the same ID.
-        boolean wantsId =
-                (idempotency == Idempotency.AT_MOST_ONCE || LeaseGrpc.SERVICE_NAME.equals(method.getServiceName()))
-                        && RequestIds.METHODS.contains(method);
-        if (wantsId || !extensionHeaders.keys().isEmpty()) startAfterProbe(wantsId);
+        if (state() == State.PROBING) probe();
         else tryNextEndpoint();
     }
 
-    private void startAfterProbe(boolean wantsId) {
+    private synchronized State state() {
+        return state;
+    }
+
+    /** Returns whether no further attempt may start. The future completes a moment before the state is closed. */
+    private synchronized boolean hasEnded() {
+        return state == State.TIMED_OUT || isDone();
+    }
+
+    private boolean wantsId() {
+        // Lease calls are retried even without an ID. But a second grant leaves an unused lease, and a second
+        // revocation may hit a new lease with the same ID.
+        return (idempotency == Idempotency.AT_MOST_ONCE || LeaseGrpc.SERVICE_NAME.equals(method.getServiceName()))
+                && RequestIds.METHODS.contains(method);
+    }
+
+    private boolean needsExtensions() {
+        return !extensionHeaders.keys().isEmpty();
+    }
+
+    private void probe() {
+        if (hasEnded()) return;
         var ids = calls.requestIds();
-        boolean needsSupport = !extensionHeaders.keys().isEmpty();
-        synchronized (this) {
-            if (finished || isDone()) return;
-            awaitingProbe = true;
-        }
+        boolean needsSupport = needsExtensions();
         ids.whenKnown(needsSupport, () -> {
             var unsupported = needsSupport ? ids.whyUnsupported() : null;
             if (!ids.isKnown() || unsupported instanceof StoreUnavailableException) {
-                startAfterProbe(wantsId);
+                probe();
             } else if (unsupported != null) {
                 // A new cluster is not capable until its leader knows the versions of all members.
                 boolean mayChange = EtcdError.NOT_CAPABLE.text().equals(unsupported.getMessage());
@@ -165,14 +200,18 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
                     backOff();
                 else fail(unsupported);
             } else {
-                var id = wantsId ? ids.next() : null;
-                synchronized (this) {
-                    awaitingProbe = false;
-                    requestId = id;
-                }
-                tryNextEndpoint();
+                onProbed(wantsId() ? ids.next() : null);
             }
         });
+    }
+
+    private void onProbed(@Nullable String id) {
+        synchronized (this) {
+            if (state != State.PROBING) return;
+            state = State.SENDING;
+            requestId = id;
+        }
+        tryNextEndpoint();
     }
 
     /** Whether an attempt has been executed, or may still be, without this call knowing the result. */
@@ -194,8 +233,12 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
 
     private synchronized void resumeAfter(long nanos) {
         long at = System.nanoTime() + nanos;
-        if (!backingOff || at - resumeAt > 0) resumeAt = at;
-        backingOff = true;
+        if (!state.isBackoff() || at - resumeAt > 0) resumeAt = at;
+        state = switch (state) {
+            case PROBING -> State.PROBE_BACKOFF;
+            case SENDING -> State.RETRY_BACKOFF;
+            case PROBE_BACKOFF, RETRY_BACKOFF, TIMED_OUT, CLOSED -> state;
+        };
         scheduleTickBy(resumeAt);
     }
 
@@ -210,7 +253,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private void tryNextEndpoint() {
         Endpoint endpoint;
         synchronized (this) {
-            if (finished || isDone()) return;
+            if (hasEnded()) return;
             endpoint = calls.endpoints().next(tried);
             if (endpoint == null) {
                 // The running attempts may never get a response, so the other endpoints are tried again.
@@ -253,7 +296,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private void startAttempt(Endpoint endpoint, String token) {
         var attempt = new Attempt(endpoint, token);
         synchronized (this) {
-            if (finished || isDone()) return;
+            if (hasEnded()) return;
             // A hedge may have been on its way here while the request lost its ID.
             if (!isRepeatable() && isInDoubt()) return;
             running.add(attempt);
@@ -287,7 +330,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         calls.remove(this);
         List<Attempt> others;
         synchronized (this) {
-            finished = true;
+            state = State.CLOSED;
             if (running.isEmpty()) return;
             others = List.copyOf(running);
         }
@@ -307,35 +350,40 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
      */
     void tick(long now) {
         if (now - nextTickNanos < 0) return;
-        boolean resume = false;
-        boolean started;
-        boolean timedOut = false;
+        if (now - deadline >= 0) {
+            onDeadline();
+            return;
+        }
+        boolean resume;
         var overdue = new ArrayList<Attempt>(0);
         synchronized (this) {
-            if (finished) return;
-            started = !awaitingProbe;
-            if (now - deadline >= 0) {
-                finished = true;
-                timedOut = running.isEmpty();
-                overdue.addAll(running);
-            } else {
-                resume = backingOff && now - resumeAt >= 0;
-                if (resume) backingOff = false;
-                nextTickNanos = deadline;
-                if (backingOff) scheduleTickBy(resumeAt);
-                for (var attempt : running) {
-                    if (attempt.becameOverdue(now)) overdue.add(attempt);
-                    else if (!attempt.overdueReported) scheduleTickBy(attempt.hedgeAtNanos);
-                }
+            if (hasEnded()) return;
+            resume = state.isBackoff() && now - resumeAt >= 0;
+            if (resume) state = state == State.PROBE_BACKOFF ? State.PROBING : State.SENDING;
+            nextTickNanos = deadline;
+            if (state.isBackoff()) scheduleTickBy(resumeAt);
+            for (var attempt : running) {
+                if (attempt.becameOverdue(now)) overdue.add(attempt);
+                else if (!attempt.overdueReported) scheduleTickBy(attempt.hedgeAtNanos);
             }
         }
-        if (timedOut) failWithTimeout();
-        else if (resume && started) tryNextEndpoint();
-        else if (resume) start();
-        for (var attempt : overdue) {
-            if (now - deadline >= 0) attempt.cancel();
-            else onOverdue(attempt);
+        if (resume) start();
+        overdue.forEach(this::onOverdue);
+    }
+
+    private void onDeadline() {
+        State before;
+        List<Attempt> open;
+        synchronized (this) {
+            if (state == State.TIMED_OUT || state == State.CLOSED) return;
+            before = state;
+            state = State.TIMED_OUT;
+            open = List.copyOf(running);
         }
+        if (before == State.PROBING || before == State.PROBE_BACKOFF)
+            failWithTimeout(calls.requestIds().failureReasons());
+        else if (open.isEmpty()) failWithTimeout(failureReasons());
+        else open.forEach(Attempt::cancel);
     }
 
     private void onOverdue(Attempt attempt) {
@@ -346,16 +394,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     }
 
     /** Fails the call after its deadline, once all attempts have closed and it is known whether each was sent. */
-    private void failWithTimeout() {
-        boolean unknown;
-        boolean neverStarted;
-        synchronized (this) {
-            unknown = mayBeExecuted && isWrite();
-            neverStarted = awaitingProbe;
-        }
-        String reasons = neverStarted ? calls.requestIds().failureReasons() : failureReasons();
+    private void failWithTimeout(String reasons) {
         fail(
-                unknown
+                isWrite() && isInDoubt()
                         ? new OutcomeUnknownException(
                                 "timed out, the request may have been executed: " + reasons, "UNKNOWN")
                         : new StoreUnavailableException("no endpoint responded in time: " + reasons, "UNAVAILABLE"));
@@ -408,12 +449,12 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             if (action == Action.REJECTED && isWrite())
                 action = attempt.sentId != null ? onRejectedWithId(status) : onRejectedWithoutId(status);
             if (action == Action.LOGIN) tried.remove(attempt.endpoint);
-            timedOut = finished;
+            timedOut = state == State.TIMED_OUT;
         }
         if (isDone()) return;
         if (timedOut) {
             if (action == Action.REJECTED) fail(ErrorClassifier.toException(status));
-            else if (last) failWithTimeout();
+            else if (last) failWithTimeout(failureReasons());
             return;
         }
         switch (action) {
