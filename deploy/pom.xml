@@ -27,6 +27,7 @@
     <!-- For the bill of materials. In another scope, Jib would add them to the image a second time. -->
     <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-cli</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
     <!-- Netty's BOM gives these a scope of their own. -->

@@ -34,6 +34,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- For bin/actd. An application that embeds a member has its own SLF4J provider. -->
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId><optional>true</optional></dependency>
 
     <!-- The libraries above ask for other versions of these. The parent's dependencyManagement does not apply to a project that depends on
          this one; there the nearest declaration wins. ConsumerIT compares such a project's class path with that of bin/actd. -->

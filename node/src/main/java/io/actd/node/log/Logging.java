@@ -1,5 +1,8 @@
 package io.actd.node.log;
 
+import static java.util.logging.Level.FINE;
+import static java.util.logging.Level.WARNING;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -20,8 +23,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.logging.LogRecord;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
 import org.slf4j.event.KeyValuePair;
 
 /** Configures logback programmatically for the standalone server. No XML is read, and no {@link LogOutput} blocks. */
@@ -85,7 +90,7 @@ public final class Logging {
                 .map(LogOutput.class::cast)
                 .toList();
         root.setLevel(LogLevels.threshold(settings.level()));
-        JdkLogHandler.install();
+        bridgeJdkLogging();
         boolean debug = root.getLevel() == Level.DEBUG;
         // Pekko's lines matter only when something is wrong. At INFO, Netty logs each frame that a client sends on a
         // reset stream.
@@ -109,6 +114,21 @@ public final class Logging {
     private static void limit(LoggerContext context, String library, Level lowest) {
         var threshold = context.getLogger(Logger.ROOT_LOGGER_NAME).getLevel();
         context.getLogger(library).setLevel(lowest.isGreaterOrEqual(threshold) ? lowest : threshold);
+    }
+
+    /**
+     * Passes the lines of {@code java.util.logging}, which gRPC, Protobuf and OpenTelemetry use, to SLF4J. A library's
+     * failure, such as an unreachable trace collector, does not stop the member, so it is at most a warning.
+     */
+    private static void bridgeJdkLogging() {
+        SLF4JBridgeHandler.removeHandlersForRootLogger();
+        java.util.logging.Logger.getLogger("").addHandler(new SLF4JBridgeHandler() {
+            @Override
+            public void publish(LogRecord line) {
+                line.setLevel(line.getLevel().intValue() >= WARNING.intValue() ? WARNING : FINE);
+                super.publish(line);
+            }
+        });
     }
 
     private static OutputStreamAppender<ILoggingEvent> appender(

@@ -136,6 +136,16 @@ class LogLineTest {
                 text);
     }
 
+    @ParameterizedTest
+    @CsvSource({"SEVERE, warn", "INFO, debug"})
+    void jdkLogger_logsOnceAtALowerLevel(String jdkLevel, String level) throws IOException {
+        var file = logToFile("debug", false);
+        java.util.logging.Logger.getLogger("io.opentelemetry").log(java.util.logging.Level.parse(jdkLevel), "export");
+        var text = read(file);
+        assertEquals(1, text.lines().count(), text);
+        assertTrue(text.startsWith("{\"level\":\"" + level + "\""), text);
+    }
+
     @Test
     void pekkoLoggers_haveHigherThresholds() throws IOException {
         var file = logToFile("info", false);
