@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A TLS context that is rebuilt before a handshake if its files have changed. While they cannot be read, the previous
  * context stays in use.
+ *
+ * <p>gRPC's {@code AdvancedTlsX509KeyManager} cannot replace it. That class looks at the files at most once a minute,
+ * reads only PKCS #8, and accepts a key that does not match its certificate.
  */
 final class ReloadingSslContext extends SslContext {
     private final Tls tls;
