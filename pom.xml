@@ -95,8 +95,8 @@
     <doclint>none</doclint>
     <!-- false: the package phase also runs members and tools to create their AOT caches. -->
     <aot.skip>true</aot.skip>
-    <!-- Maven leaves out the tests with these tags, and runs those tagged slow. See docs/design/testing.md. -->
-    <excluded.tags>fault,soak</excluded.tags>
+    <!-- Maven leaves out the tests with these tags, as ./check does. See docs/design/testing.md. -->
+    <excluded.tags>slow,rotating,soak</excluded.tags>
     <!-- Tests, and members under test, live for seconds: the second compiler would take half of two processors and never be done. -->
     <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
     <!-- JVMs of tests spend much of their time on loading classes and touching new memory. Members in their own processes verify classes. -->
@@ -316,6 +316,7 @@
           <argLine>${test.args}</argLine>
           <environmentVariables><ACTD_NO_REBUILD>1</ACTD_NO_REBUILD></environmentVariables>
           <excludedGroups>${excluded.tags}</excludedGroups>
+          <systemPropertyVariables><excluded.tags>${excluded.tags}</excluded.tags></systemPropertyVariables>
           <!-- Many tests wait for elections and timers: classes run in several JVMs beside each other. -->
           <forkCount>${test.jvms}</forkCount>
           <reuseForks>${test.reuse.jvms}</reuseForks>

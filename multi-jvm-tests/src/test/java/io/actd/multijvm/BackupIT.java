@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs {@code actdctl backup run} as a separate process and kills it together with the server. */
-@Tag("fault")
+@Tag("rotating")
 class BackupIT {
     private static final int WRITES = 2_000;
 

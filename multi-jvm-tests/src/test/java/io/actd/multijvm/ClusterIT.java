@@ -53,7 +53,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Drives one three-member cluster with etcdctl, from its bootstrap to the loss of two members. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("fault")
+@Tag("rotating")
 class ClusterIT {
     private static final Pattern NO_LEADER_ERRORS =
             Pattern.compile("leader changed|no leader|request timed out|context deadline exceeded|unhealthy cluster");

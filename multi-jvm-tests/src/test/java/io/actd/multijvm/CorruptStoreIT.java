@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests members whose disk silently returns wrong data (docs/operations/lost-disks.md). */
-@Tag("fault")
+@Tag("rotating")
 class CorruptStoreIT {
     private static final String KEY = "balance";
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A member that is killed at any point of its first start must serve after a restart with the same command line. The
  * kill times are spread over the whole startup; {@code -Dfaults.scale=10} tries ten times as many.
  */
-@Tag("fault")
+@Tag("rotating")
 class FirstStartIT {
     @RegisterExtension
     final Servers servers = new Servers();
@@ -71,7 +71,6 @@ class FirstStartIT {
     }
 
     @Test
-    @Tag("soak")
     void initialMemberKilledAtAnyMoment_clusterBootstraps() {
         long wholeNanos = startupNanos() * 2; // three at once take longer
         int moments = FaultCluster.times(1);
@@ -89,7 +88,6 @@ class FirstStartIT {
 
     /** The joining member always receives a snapshot, because the first member's log is compacted. */
     @Test
-    @Tag("soak")
     void joiningMemberKilledAtAnyMoment_joinsAndVotes() {
         long wholeNanos = startupNanos();
         String[] shortLog = {"--snapshot-count=5", "--snapshot-catchup-entries=5"};

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Members with the heap of a 256 MiB container stop accepting keys before it is full, and keep working at that limit. */
-@Tag("fault")
+@Tag("rotating")
 class FullHeapIT {
     private static final Map<String, String> SMALL_HEAP =
             Map.of("ACTD_JAVA_OPTS", "-XX:+UseSerialGC -Xmn32m -Xmx128m -XX:SurvivorRatio=2");
@@ -75,7 +75,6 @@ class FullHeapIT {
         deleteAllAndWriteAgain(cluster);
     }
 
-    @Tag("soak")
     @ParameterizedTest
     @EnumSource
     void fullCluster_survivesSnapshotRestartBackupAndDelete(Shape shape) {

@@ -346,7 +346,7 @@ class JetcdIT {
 
     // spec L-2, L-5, L-10
     @Test
-    @Tag("soak")
+    @Tag("slow")
     void keepAlivesStop_leaseExpires() {
         long lease = get(client.getLeaseClient().grant(2)).getID();
         get(client.getKVClient()

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A disk is lost, corrupted, copied or rolled back, and the member is restarted with its unchanged command line
  * (docs/operations/lost-disks.md). etcd loses acknowledged writes in the first two tests.
  */
-@Tag("fault")
+@Tag("rotating")
 class LostDiskIT {
     private static final String WAITING = "waiting for other members";
 

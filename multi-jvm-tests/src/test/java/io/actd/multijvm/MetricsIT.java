@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * (operations.md §8).
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("fault")
+@Tag("rotating")
 class MetricsIT {
     private static final int MORE_THAN_THE_LOG_KEEPS = 300;
     private static final String FAILED = "etcd_server_proposals_failed_total";

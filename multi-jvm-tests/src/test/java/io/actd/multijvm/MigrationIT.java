@@ -127,7 +127,7 @@ class MigrationIT {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("rotating")
     void etcdCluster_migratesToActdAndBack() throws Exception {
         migrateAndReturn(3, 100_000);
     }
@@ -186,7 +186,7 @@ class MigrationIT {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("rotating")
     void snapshots_areRestoredByEither() throws Exception {
         var first = servers.start(ServerUnderTest.ETCD);
         fill(first, 5_000);

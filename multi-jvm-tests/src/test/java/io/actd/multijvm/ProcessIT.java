@@ -35,7 +35,7 @@ class ProcessIT {
     final Servers servers = new Servers();
 
     // spec OP-30, OP-31, OP-89, MD-7: scripts wait for this line; from then on the member accepts connections
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void readyLine_meansThatClientsAreServed() {
         Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd 3.4 has no such line");
@@ -102,7 +102,7 @@ class ProcessIT {
     }
 
     // spec OP-62
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void sigint_exitsWith130() {
         ServerProcess server = servers.start();
@@ -125,7 +125,7 @@ class ProcessIT {
 
     // spec OP-83
     @Test
-    @Tag("soak")
+    @Tag("rotating")
     void log_isJsonFromTheFirstLineToTheLast() throws Exception {
         ServerProcess server = servers.start();
         server.put("k", "v");
@@ -179,7 +179,7 @@ class ProcessIT {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("rotating")
     void dataDirInUse_failsToStartWithoutHarmingOwner() {
         Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd waits for the lock for ever");
         ServerProcess owner = servers.start();
@@ -213,7 +213,7 @@ class ProcessIT {
     }
 
     // R5 and the bounded-answer rule: a paused process responds correctly once it is resumed
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void pausedProcess_servesAfterResume() {
         ServerProcess server = servers.start();

@@ -49,7 +49,7 @@ class StartIT {
     }
 
     // spec OP-30: a member that waits for a majority shows its metrics and health, but serves no clients yet
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void withoutQuorum_servesMetricsAndHealthButNotClients() {
         int metrics = Ports.free(1)[0];
@@ -155,7 +155,7 @@ class StartIT {
     }
 
     // spec OP-35: the only member died before the voter added to it was started. Neither can start without the other.
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void addedVoter_joinsMemberThatLacksQuorum() {
         ServerProcess first = servers.start();
@@ -177,7 +177,7 @@ class StartIT {
     }
 
     // operations.md §2.1: listen-peer-urls is a list
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void severalPeerUrls_allLeadToTheMember() {
         List<ServerConfig> configs = new ArrayList<>();
@@ -208,7 +208,7 @@ class StartIT {
     }
 
     // operations.md §2.1: listen-client-urls is a list
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void severalClientUrls_allServe() {
         int[] ports = Ports.free(2);
@@ -224,7 +224,7 @@ class StartIT {
     }
 
     // spec OP-32: a member that has a WAL does not bootstrap a new cluster
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void existingDataDir_ignoresInitialClusterFlags() {
         ServerProcess first = servers.start();
@@ -242,7 +242,7 @@ class StartIT {
     }
 
     // spec OP-33: a name belongs to one member, so two processes with the same name cannot bootstrap a cluster
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void duplicateMemberName_failsToStart() {
         ServerConfig one = servers.configure(ServerUnderTest.underTest());
@@ -257,7 +257,7 @@ class StartIT {
     }
 
     // spec OP-62
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void allMembersStoppedTogether_restartWithData() {
         Members<ServerProcess> cluster = Members.start(servers, 3);

@@ -77,7 +77,7 @@ class TlsIT {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("rotating")
     void clientCertificateOfOtherCa_isRejected() {
         var config = servers.configure(ServerUnderTest.underTest());
         int port = Ports.free(1)[0];
@@ -133,7 +133,7 @@ class TlsIT {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("rotating")
     void autoTls_encryptsWithoutFiles() {
         var config = servers.configure(ServerUnderTest.underTest());
         int port = Ports.free(1)[0];

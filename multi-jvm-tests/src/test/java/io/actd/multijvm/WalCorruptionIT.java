@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * tail, or fails to start and names the corrupt offset (track record D12, D15; spec FM-33…FM-35). The WAL's unit tests
  * try every offset.
  */
-@Tag("fault")
+@Tag("rotating")
 class WalCorruptionIT {
     private static final int PUTS = 40;
     private static final int TRUNCATIONS = FaultCluster.times(6);

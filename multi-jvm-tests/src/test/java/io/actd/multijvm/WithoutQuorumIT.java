@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A member that restarts without a quorum serves the status, and stays unusable for etcd's clients (spec MD-7, ADR 21). */
-@Tag("fault")
+@Tag("rotating")
 class WithoutQuorumIT {
     private static final String ACTDCTL = "../bin/actdctl";
 

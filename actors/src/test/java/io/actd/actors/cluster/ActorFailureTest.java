@@ -84,7 +84,7 @@ class ActorFailureTest {
                 "wal-writer",
                 "applier"
             })
-    @Tag("soak")
+    @Tag("slow")
     void actorThrowsError_memberExitsWithTheCause(String actor) {
         try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
             var member = cluster.member(1);

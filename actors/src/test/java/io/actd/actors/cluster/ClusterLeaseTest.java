@@ -198,7 +198,7 @@ class ClusterLeaseTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("slow")
     void leaderChanges_nextContinuesFromRemainingTtl() { // spec L-6, L-7
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();

@@ -130,7 +130,7 @@ class ClusterSnapshotTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("soak")
+    @Tag("slow")
     void leaderExitsMidTransfer_nextLeaderSendsItsSnapshot(boolean stops) {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
@@ -149,7 +149,7 @@ class ClusterSnapshotTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("slow")
     void receiverCrashesMidTransfer_getsNewSnapshotAndKeepsOneStore() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
@@ -183,7 +183,7 @@ class ClusterSnapshotTest {
                 "wal-after-mark",
                 "store-before-delete"
             })
-    @Tag("soak")
+    @Tag("slow")
     void crashDuringInstall_restartsAndCatchesUp(String failpoint) { // D17
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();

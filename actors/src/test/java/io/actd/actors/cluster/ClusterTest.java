@@ -91,7 +91,7 @@ class ClusterTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("slow")
     void transfereeStops_nextIsTriedWithoutWaiting() { // spec OP-62
         try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(5))) {
             var leader = cluster.leader();
@@ -228,7 +228,7 @@ class ClusterTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("slow")
     void leaderStaysPartitioned_failsRequestsAfterTimeout() { // spec LM-1, RG-3, errors.md §6
         try (var cluster = TestCluster.ofThree(dir)) {
             var old = cluster.leader();

@@ -114,7 +114,7 @@ class CorruptStoreTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("slow")
     void compactionHashesDiffer_followerIsRepaired() { // spec OP-103
         try (var cluster = TestCluster.ofThree(dir, COMPACTIONS)) {
             var leader = cluster.leader();
@@ -435,7 +435,7 @@ class CorruptStoreTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("slow")
     void noMajorityAtStart_memberDoesNotServe() { // spec OP-101
         try (var cluster = TestCluster.ofThree(dir, BEFORE_SERVING)) {
             cluster.allowDivergence("nobody knows who is right");

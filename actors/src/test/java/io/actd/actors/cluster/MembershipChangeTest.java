@@ -127,7 +127,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("slow")
     void memberWithoutQuorum_isNotReadyButDescribesCluster() { // spec OP-35
         try (var cluster = TestCluster.ofThree(dir)) {
             ok(cluster.leader().change(add(4, false)));

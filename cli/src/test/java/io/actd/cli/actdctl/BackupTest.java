@@ -315,7 +315,6 @@ class BackupTest {
     }
 
     @Test
-    @Tag("soak")
     void serverAndRecorderRestart_seriesContinues() throws Exception {
         save(Duration.ZERO); // no file is created or deleted while the backup is copied
         awaitSaved(put("k", "1"));

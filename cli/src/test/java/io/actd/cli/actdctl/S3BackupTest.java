@@ -80,7 +80,7 @@ class S3BackupTest {
         continueOnANewMachineAndRestore(Kind.MINIO);
     }
 
-    @Tag("soak")
+    @Tag("rotating")
     @ParameterizedTest
     @EnumSource(names = {"SEAWEEDFS", "RCLONE"})
     void backupContinuedInAnotherServer_restoreEqualsTheSource(Kind kind) throws Exception {
@@ -228,7 +228,7 @@ class S3BackupTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("rotating")
     void secondWriter_takesOverUnlessItHasAnotherCluster() throws Exception {
         start(Kind.RCLONE); // ignores If-None-Match
         var first = new Run("first");

@@ -44,7 +44,7 @@ class ObjectStoreTest {
         assertStoresLargeObjectsAndListsMany(S3Server.Kind.MINIO);
     }
 
-    @Tag("soak")
+    @Tag("rotating")
     @ParameterizedTest
     @EnumSource(names = {"SEAWEEDFS", "RCLONE"})
     void otherServer_storesLargeObjectsAndListsMany(S3Server.Kind kind) throws Exception {

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the auction service with its script, which starts three nodes and three members of actd, and kills processes with SIGKILL.
  * All processes append to one log file, so the order of its lines is the order in time.
  */
-@Tag("fault")
+@Tag("rotating")
 class AuctionServiceIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("actd.timeout", 180));
     private static final Pattern LIFECYCLE = Pattern.compile("node (\\d+) .* auction (\\S+) (started|stopped)");

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs three members as processes. While clients write and hold a session, the leader, which also serves a watch, is
  * killed, paused or replaced by another leader.
  */
-@Tag("fault")
+@Tag("rotating")
 class ClusterFaultTest {
     /** A round takes up to half a minute. {@code testing/soak} sets the scale to ten, which gives three rounds. */
     private static final int ROUNDS = 1 + Integer.getInteger("faults.scale", 1) / 4;

@@ -59,7 +59,7 @@ class FaultTest extends ServerTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("slow")
     void endpointUrl_allowsUnderscoreAndRequiresValidPort() {
         for (var url : List.of("http://no_such_host:2379", "no_such_host:2379"))
             Timeouts.assertUnavailable("resolve host no_such_host", Settings.of(url), client -> client.get("b"));
@@ -160,7 +160,7 @@ class FaultTest extends ServerTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("slow")
     void keepAlivesStop_sessionIsLostBeforeKeysExpire() throws Exception {
         Timeouts.doubling(Duration.ofSeconds(4), ttl -> {
             try (var proxy = new TcpProxy(server.url());

@@ -247,7 +247,7 @@ class StoreTest extends ServerTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("slow")
     void grantedLease_expiresWhileClientRuns() throws Exception {
         var listener = new WatchTest.RecordingListener();
         try (var watch = store.watch("expiring", listener)) {

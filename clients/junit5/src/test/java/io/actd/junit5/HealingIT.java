@@ -70,7 +70,7 @@ class HealingIT {
 
     @RepeatedTest(2)
     @Order(5)
-    @Tag("soak")
+    @Tag("rotating")
     void memberRemoved_isBackForTheNextTest(ActdCluster cluster) throws IOException {
         var status = post(cluster, "maintenance/status", "{}");
         var leaderId = status.replaceFirst("(?s).*\"member_id\":\"(\\d+)\".*", "$1");

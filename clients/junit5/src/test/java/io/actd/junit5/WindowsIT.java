@@ -20,7 +20,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** {@link ThreeMembersIT} on OpenJDK 21 for Windows, under Wine, which like Windows refuses to delete an open jar. */
-@Tag("soak")
+@Tag("rotating")
 class WindowsIT {
     @Test
     void threeMembersOnWindows_surviveFaultsAndLeaveNoDirectory(@TempDir Path dir) throws Exception {

@@ -126,7 +126,7 @@ class ClusterJoinIT {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("rotating")
     void onlyNodeDied_newNodeBootstraps(ActdCluster cluster, Store store) throws Exception {
         var firstNode = store.session();
         store.put("pekko/cluster/dead/id", "dead");
@@ -144,7 +144,7 @@ class ClusterJoinIT {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("rotating")
     void storeUnreachable_joinWaitsAndLookupsFail(ActdCluster cluster) throws Exception {
         try (var proxy = new TcpProxy(cluster.endpoints())) {
             proxy.rejectConnections();

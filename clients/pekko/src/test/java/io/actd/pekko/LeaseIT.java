@@ -177,7 +177,7 @@ class LeaseIT {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("rotating")
     void ownerDisconnected_losesLeaseBeforeNextOwnerAcquires(ActdCluster cluster) throws Exception {
         try (var proxy = new TcpProxy(cluster.leader().url())) {
             one.terminate();

@@ -174,7 +174,7 @@ class SearchTest {
                     StateMachineFixture.errorOf(Operations.read(machine.state(), new Search(request.build()))));
     }
 
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void millionKeys_areSearched() {
         for (int i = 0; i < 1_000_000; ) {

@@ -250,7 +250,7 @@ class BadInputIT {
         }
     }
 
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void manyIdleConnections_leaveServerUsable() {
         List<RawHttp2> idle = new ArrayList<>();
@@ -265,7 +265,7 @@ class BadInputIT {
     }
 
     // track record W11
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void tenThousandWatches_openedAndCancelled() {
         try (EtcdClient client = server.connect();
@@ -297,7 +297,7 @@ class BadInputIT {
     }
 
     // track record W12, spec W-32
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void thousandWatchersThatDoNotRead_doNotBlockOthers() {
         Assumptions.assumeTrue(

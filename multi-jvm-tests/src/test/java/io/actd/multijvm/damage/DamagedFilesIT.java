@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks the table of damaged files in docs/operations/lost-disks.md. By default it runs a sample of the cases. With
  * {@code -Dfaults.cases=REGEX} it runs those whose names contain a match, so a dot selects all.
  */
-@Tag("fault")
+@Tag("rotating")
 class DamagedFilesIT {
     enum Role {
         SOLE,

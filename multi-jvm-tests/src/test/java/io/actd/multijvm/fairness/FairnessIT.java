@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code testing/bench/run --fairness} measures the latencies.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
-@Tag("fault")
+@Tag("rotating")
 class FairnessIT {
     private static final String OWN_ADDRESS = "127.0.0.2";
     private static final int IN_FLIGHT = 2000;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("soak")
+@Tag("rotating")
 class ClockJumpsIT {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final int STROBES = 6;

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("soak")
+@Tag("rotating")
 class ClusterPowerLostIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The only member is killed under load, and again while it starts. */
-@Tag("fault")
+@Tag("rotating")
 class CrashIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("soak")
+@Tag("rotating")
 class DiskErrorsIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("soak")
+@Tag("rotating")
 class DiskFullIT {
     /** MiB: less than the 50 that the test writes. */
     private static final int SOON_FULL = 40;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("soak")
+@Tag("rotating")
 class DiskNearlyFullIT {
     /** Less than the reserve, but more than LevelDB needs. */
     private static final int NEARLY_FULL = 160;

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Puts each key once, breaks the connection or kills the leader while a batch of puts is in flight, and retries those
  * without a response at another member. A key whose version is above 1 was written twice.
  */
-@Tag("fault")
+@Tag("rotating")
 class ExactlyOnceIT {
     private static final int RETRIES = 10_000;
     private static final int BATCH = 1_000;

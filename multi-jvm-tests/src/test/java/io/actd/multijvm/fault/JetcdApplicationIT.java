@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An application uses one jetcd client for all members, while one member after another is killed, restarted or replaced. */
-@Tag("fault")
+@Tag("rotating")
 class JetcdApplicationIT {
     private static final ByteSequence KEY = ByteSequence.from("key", UTF_8);
     private static final int TTL_SECONDS = 45;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Five identical processes with three voters, which no operator helps. */
-@Tag("fault")
+@Tag("rotating")
 class ManagedMembershipIT {
     private static final String SHORT_GRACE = "--voter-grace-period=3s";
     private static final Duration THINK_TIME = Duration.ofMillis(100);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Five identical processes with three voters are stopped and started again. No operator helps them. */
-@Tag("fault")
+@Tag("rotating")
 class ManagedRestartIT {
     private static final String LONG_GRACE = "--voter-grace-period=30m";
     private static final Duration THINK_TIME = Duration.ofMillis(100);

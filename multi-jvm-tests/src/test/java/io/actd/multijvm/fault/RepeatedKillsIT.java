@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("soak")
+@Tag("rotating")
 class RepeatedKillsIT {
     /** Enough for a checkpoint of the key index, and for a snapshot of several batches. */
     private static final int STORE_MEBIBYTES = 36;

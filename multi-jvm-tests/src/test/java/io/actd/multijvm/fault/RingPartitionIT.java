@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("fault")
+@Tag("rotating")
 class RingPartitionIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster().withProxies();

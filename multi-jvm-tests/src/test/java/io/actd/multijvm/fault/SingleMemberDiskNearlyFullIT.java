@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("soak")
+@Tag("rotating")
 class SingleMemberDiskNearlyFullIT {
     /** Less than the reserve, but more than LevelDB needs. */
     private static final int NEARLY_FULL = 160;

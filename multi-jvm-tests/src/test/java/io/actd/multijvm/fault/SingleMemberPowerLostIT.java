@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("soak")
+@Tag("rotating")
 class SingleMemberPowerLostIT {
     private static final String FILLING = "v".repeat(128 << 10);
 

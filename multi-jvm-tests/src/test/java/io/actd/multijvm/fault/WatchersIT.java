@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("fault")
+@Tag("rotating")
 class WatchersIT {
     private static final int STREAMS = 1_000;
     private static final int WATCHES_PER_STREAM = 10;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** etcd's Go client and kube-apiserver leave a member whose store falls behind (docs/operations/slow-members.md). */
-@Tag("fault")
+@Tag("rotating")
 class DegradedMemberIT {
     @RegisterExtension
     final Servers servers = new Servers();
@@ -82,7 +82,6 @@ class DegradedMemberIT {
     }
 
     @Test
-    @Tag("soak")
     void kubeApiServer_continuesOnTheOtherMembers() throws IOException {
         var urls = cluster.members().stream()
                 .map(member -> member.config().clientUrl())

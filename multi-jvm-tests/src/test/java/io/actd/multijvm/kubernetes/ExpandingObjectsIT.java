@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Small values that take megabytes to decode, on a member with 128 MiB of heap and the thread pools of eight CPUs. */
-@Tag("fault")
+@Tag("rotating")
 class ExpandingObjectsIT {
     private static final String DEFINITIONS = "io.actd.extensions.inspection.kubernetes.Definitions ";
 

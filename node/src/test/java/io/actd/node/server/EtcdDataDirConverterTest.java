@@ -112,6 +112,7 @@ class EtcdDataDirConverterTest {
     }
 
     @Test
+    @Tag("slow")
     void restoredDirectory_isConvertedOnceAndKept() throws Exception {
         var flags = member("m1");
         flags.put("backend", "rocksdb");
@@ -123,6 +124,7 @@ class EtcdDataDirConverterTest {
     }
 
     @Test
+    @Tag("slow")
     void sameSnapshotRestoredAgain_termExceedsThatOfTheFirstRestore() throws Exception {
         long seen = 0;
         for (var name : List.of("first", "second")) {
@@ -138,6 +140,7 @@ class EtcdDataDirConverterTest {
     }
 
     @Test
+    @Tag("slow")
     void slowConversion_isAliveAndReportsItsProgress() throws Exception {
         var flags = member("m1");
         var metrics = "http://127.0.0.1:" + Ports.free();
@@ -218,6 +221,7 @@ class EtcdDataDirConverterTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void crashAfterEachStep_nextStartFinishesTheConversion(boolean separateWal) throws Exception {
         var flags = member("m1");
         if (separateWal) flags.put("wal-dir", dir.resolve("log/wal").toString());
@@ -232,6 +236,7 @@ class EtcdDataDirConverterTest {
     }
 
     @Test
+    @Tag("slow")
     void sameClusterRestoredWithOtherData_isAnotherIncarnation() throws Exception {
         var flags = member("m1");
         assertNotEquals(
@@ -248,6 +253,7 @@ class EtcdDataDirConverterTest {
     }
 
     @Test
+    @Tag("slow")
     void directoryOnWhichEtcdHasRun_isRejected() throws Exception {
         var flags = member("m1");
         restore(flags);

@@ -23,12 +23,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** etcd and actd read each other's WALs. Skipped if etcd is not installed. */
 @Timeout(60)
+@Tag("slow")
 class EtcdLogTest {
     @TempDir
     Path directory = Path.of("");

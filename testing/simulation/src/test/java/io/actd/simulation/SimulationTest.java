@@ -72,7 +72,7 @@ class SimulationTest {
                     9230,
                     3)); // a bug of the simulation: a call still in flight at the end was missing from the history
 
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void regressionSeeds_violateNoInvariant() {
         assertNoneFailed(run(REGRESSIONS.iterator(), false));

@@ -13,7 +13,7 @@ class WalCorruptionCheckTest {
 
     private final WalCorruptionCheck check = new WalCorruptionCheck(1, BYTES);
 
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void walTruncatedAnywhere_recoversCompleteBatchesOrIsRejected() {
         var truncations = check.checkTruncations();
@@ -21,7 +21,7 @@ class WalCorruptionCheckTest {
         assertTrue(truncations.tried() >= BYTES, () -> "truncations " + truncations.tried());
     }
 
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void anyBitFlipped_isDetectedOrHarmless() {
         var flips = check.checkBitFlips();

@@ -121,7 +121,7 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("slow")
     void holderSessionExpires_guardedWriteFails() throws Exception {
         withExpiringSession((proxy, away, ttl, expiring, cutOff) -> {
             var old = new InterProcessMutex(away, expiring, "paused").acquire();
@@ -195,6 +195,7 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
+    @Tag("slow")
     void mutex_excludesEtcdctlLock() throws Exception {
         var mutex = new InterProcessMutex(store, session, "shared");
         var handle = mutex.acquire();

@@ -11,11 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Collections2;
+import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.actd.protocol.extension.DecodeOptions;
 import io.actd.protocol.extension.DecodedValue;
+import io.actd.testkit.Programs;
 import io.actd.testkit.StoredObjects;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Assertions;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
@@ -85,12 +85,15 @@ class KubernetesDecoderTest {
 
     /** The Go module k8s.io/api has each kind with all of its fields, in protobuf and in YAML. */
     @Test
-    @Tag("soak")
-    void fixturesOfKubernetes_equalTheirYaml() throws IOException {
-        var directory = System.getProperty("actd.kubernetes.fixtures");
-        Assumptions.assumeTrue(directory != null, "needs -Dactd.kubernetes.fixtures");
+    @Tag("slow")
+    void fixturesOfKubernetes_equalTheirYaml() throws Exception {
+        var download = new ProcessBuilder(Programs.require("go").toString(), "mod", "download", "-json", "k8s.io/api@v0.37.2")
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        var module = JsonParser.parseReader(download.inputReader()).getAsJsonObject();
+        assertEquals(0, download.waitFor(), module::toString);
         options.setShowManagedFields(true).setShowSecrets(true);
-        try (var files = Files.list(Path.of(directory))) {
+        try (var files = Files.list(Path.of(module.get("Dir").getAsString(), "testdata", "HEAD"))) {
             var fixtures = files.filter(file -> file.toString().endsWith(".pb"))
                     .filter(file -> !file.toString()
                             .matches(".*\\.(\\w+Options|API(Group|Versions)|Status|WatchEvent)\\.pb")) // never stored

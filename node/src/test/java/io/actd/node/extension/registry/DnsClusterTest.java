@@ -71,7 +71,7 @@ class DnsClusterTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("slow")
     void snapshotWithCompactedHistory_isPublished(@TempDir Path dir) throws IOException {
         configure(3, dir);
         var writer = members.getFirst();

@@ -95,7 +95,6 @@ class DnsProgramsTest {
 
     /** glibc 2.36, CoreDNS 1.8.4 and dnsmasq 2.90 follow no alias (consul#1228). */
     @Test
-    @Tag("soak")
     void hostNameOutsideTheZone_resolvesInGlibcDirectlyAndBehindForwarders() throws IOException {
         int port = Ports.free();
         OPENED.add(serve(port, """
@@ -204,7 +203,6 @@ class DnsProgramsTest {
 
     /** With strict QNAME minimisation, Unbound 1.17 gives up at an NXDOMAIN for {@code prod} or {@code _tcp}. */
     @Test
-    @Tag("soak")
     void unbound_resolvesThroughTheMember() throws IOException {
         for (var kind : List.of("forward", "stub")) {
             int port = Ports.free();

@@ -44,7 +44,7 @@ import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
 /** Whatever clients put under the prefixes that a member follows, it keeps checking and publishing with 128 MiB of heap. */
-@Tag("fault")
+@Tag("rotating")
 class SmallHeapTest {
     private static final String CHECKS = "/health/checks/";
     private static final String COREDNS = "/skydns/internal/actd/";

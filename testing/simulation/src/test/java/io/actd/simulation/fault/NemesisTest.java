@@ -49,7 +49,7 @@ class NemesisTest {
         assertEquals(names.toList(), Nemesis.FAILPOINTS);
     }
 
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void crashAtRecoveryFailpoint_waitsForNextStart() {
         var again = Nemesis.FAILPOINTS.indexOf("wal-after-write-again-before-sync");
@@ -59,7 +59,7 @@ class NemesisTest {
         assertEquals(Map.of(Kind.KILL, 1, Kind.CRASH_AT_FAILPOINT, 1), counted(crash, kill));
     }
 
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void crashInFirstStart_hitsOnlyHostsWithEmptyDisk() {
         var initialMember = new Fault(0, Kind.CRASH_IN_FIRST_START, 1, 0, 12);
@@ -70,7 +70,7 @@ class NemesisTest {
         assertEquals(Map.of(Kind.MEMBER_REPLACED, 1, Kind.CRASH_IN_FIRST_START, 1), counted(later, next));
     }
 
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void clusterOfOne_growsToFive() {
         var plan = LongStream.rangeClosed(1, 100)
@@ -87,14 +87,14 @@ class NemesisTest {
         assertEquals(Map.of(Kind.MEMBER_JOINS, 4), report.faults());
     }
 
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void diskErrors_countOnceMemberExits() {
         assertEquals(Map.of(Kind.DISK_ERRORS, 1), counted(new Fault(AT, Kind.DISK_ERRORS, 1, LONG, 512)));
         assertEquals(Map.of(), counted(new Fault(AT, Kind.DISK_ERRORS, 1, LONG, 0)));
     }
 
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void fullDisk_countsOnceWriteFails() {
         assertEquals(Map.of(Kind.DISK_FULL, 1), counted(new Fault(AT, Kind.DISK_FULL, 1, LONG, 1)));
@@ -102,7 +102,7 @@ class NemesisTest {
     }
 
     /** Tests all four cases: killed or power lost, member replaced or files restored. */
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void flippedBit_countsOnceStartFailsAndIsRepaired() {
         int rejectedStarts = 0;
@@ -113,7 +113,7 @@ class NemesisTest {
     }
 
     /** A single member cannot be replaced, so its files are restored. */
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void flippedBitOfOnlyMember_isRepaired() {
         var flip = new Fault(AT, Kind.FLIPPED_BIT, 0, 0, 0);
@@ -134,7 +134,7 @@ class NemesisTest {
         return report.faults();
     }
 
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void minorityFaults_lastThroughMajorityCheckAndSpareMajority() {
         var offs = IntStream.range(0, 3).mapToObj(host -> new Fault(0, Kind.OFF, host, HOUR, 0));

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests that all mutants still apply to the sources. {@code testing/soak} also simulates one of them,
- * {@code testing/mutation-test} all.
+ * Tests that all mutants still apply to the sources, and simulates one of them. {@code testing/mutation-test}
+ * simulates all.
  */
 class MutationTesterTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
@@ -47,7 +47,7 @@ class MutationTesterTest {
     }
 
     /** Tests that the simulation can find a bug at all. */
-    @Tag("soak")
+    @Tag("rotating")
     @Test
     void quickMutant_isCaught() throws Exception {
         var name = "raft-two-votes-a-term";
