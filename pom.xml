@@ -263,6 +263,36 @@
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version>
+          <executions>
+            <!-- A module binds this execution to a phase if a launcher in bin/ runs the jars in its directory ${dist}. -->
+            <execution>
+              <id>launcher-files</id><phase>none</phase><goals><goal>run</goal></goals>
+              <configuration>
+                <target>
+                  <!-- All of lib/ is on the class path, where the jars of an earlier version would come first. -->
+                  <delete>
+                    <fileset dir="${dist}/lib" includes="actd-*.jar" excludes="*-${project.version}.jar"/>
+                  </delete>
+                  <!-- The launchers rebuild if this file differs from the output of print_sources in build.sh. -->
+                  <property name="root" location=".."/>
+                  <sort id="sources">
+                    <fileset dir="${root}" defaultexcludes="false" includes="pom.xml */pom.xml */src/main/"
+                             excludes="deploy/ multi-jvm-tests/ */src/main/scripts/ **/.DS_Store"/>
+                  </sort>
+                  <pathconvert property="names" refid="sources" pathsep=" ">
+                    <map from="${root}/" to=""/>
+                  </pathconvert>
+                  <concat destfile="${dist}/sources" binary="true">
+                    <string value="${names} "/>
+                    <resources refid="sources"/>
+                  </concat>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.1</version></plugin>
         <plugin>
@@ -414,6 +444,18 @@
     <!-- Error Prone and NullAway as errors. ./check turns this profile on. -->
     <profile>
       <id>quality</id>
+      <properties>
+        <errorprone.generated>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.*</errorprone.generated>
+        <errorprone.off>${off.javadoc} ${off.style} ${off.time} ${off.concurrency} ${off.apis}</errorprone.off>
+        <off.javadoc>-Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EmptyBlockTag:OFF</off.javadoc>
+        <off.style>-Xep:StatementSwitchToExpressionSwitch:OFF -Xep:InlineMeSuggester:OFF</off.style>
+        <off.time>-Xep:JavaDurationGetSecondsToToSeconds:OFF -Xep:JavaUtilDate:OFF</off.time>
+        <off.concurrency>-Xep:FutureReturnValueIgnored:OFF -Xep:Immutable:OFF</off.concurrency>
+        <off.apis>-Xep:StringSplitter:OFF -Xep:AddressSelection:OFF</off.apis>
+        <nullaway.args>-Xep:NullAway:ERROR ${nullaway.mode} ${nullaway.fields}</nullaway.args>
+        <nullaway.mode>-XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false</nullaway.mode>
+        <nullaway.fields>-XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</nullaway.fields>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -424,7 +466,8 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EmptyBlockTag:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:AddressSelection:OFF -Xep:InlineMeSuggester:OFF -Xep:JavaDurationGetSecondsToToSeconds:OFF -Xep:JavaUtilDate:OFF -Xep:Immutable:OFF<!-- later options override earlier ones --> ${errorprone.args}</arg>
+                <!-- Later options override earlier ones. A forked javac accepts no line break in an argument. -->
+                <arg>-Xplugin:ErrorProne ${errorprone.generated} ${nullaway.args} ${errorprone.off} ${errorprone.args}</arg>
                 <!-- A module is compiled before javac's own code is worth a second compiler and a second collector. -->
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseSerialGC</arg>

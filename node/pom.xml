@@ -100,37 +100,12 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
+        <executions><execution><id>launcher-files</id><phase>package</phase></execution></executions>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <executions>
-          <execution>
-            <!-- The launchers put all of lib/ on the class path, where the jars of an earlier version would come first. -->
-            <id>delete-other-versions</id>
-            <phase>package</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <executable>find</executable>
-              <arguments>
-                <argument>${dist}/lib</argument>
-                <argument>-name</argument><argument>actd-*.jar</argument>
-                <argument>!</argument><argument>-name</argument><argument>*-${project.version}.jar</argument>
-                <argument>-delete</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- The launchers rebuild when this differs from the checksum of the current sources. -->
-            <id>source-checksum</id>
-            <phase>package</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <executable>sh</executable>
-              <arguments>
-                <argument>-c</argument>
-                <argument>home=..; . ../node/src/main/scripts/build.sh; source_checksum</argument>
-              </arguments>
-              <outputFile>${dist}/source-checksum</outputFile>
-            </configuration>
-          </execution>
           <execution>
             <id>train</id>
             <phase>package</phase>

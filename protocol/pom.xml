@@ -50,19 +50,25 @@
         <executions><execution><goals><goal>generate</goal></goals></execution></executions>
       </plugin>
       <plugin>
-        <!-- The generators rewrite every file. Backdating the files to the .proto sources avoids recompiling them when nothing has changed. -->
-        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <!-- The generators rewrite every file. An unchanged file gets its earlier time back, so that it is not compiled again. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <id>age</id>
+            <id>keep-timestamps</id>
             <phase>process-sources</phase>
-            <goals><goal>exec</goal></goals>
+            <goals><goal>run</goal></goals>
             <configuration>
-              <executable>sh</executable>
-              <arguments>
-                <argument>-c</argument>
-                <argument>newest=$(ls -t $(find src/main/proto pom.xml -type f) | head -n 1) &amp;&amp; find target/generated-sources -name '*.java' -exec touch -r "$newest" {} +</argument>
-              </arguments>
+              <target>
+                <property name="generated" location="${project.build.directory}/generated-sources"/>
+                <property name="previous" location="${project.build.directory}/previous-sources"/>
+                <copy todir="${previous}" overwrite="true">
+                  <fileset dir="${generated}" includes="**/*.java"><different targetdir="${previous}"/></fileset>
+                </copy>
+                <touch>
+                  <fileset dir="${previous}" includes="**/*.java"><present targetdir="${generated}"/></fileset>
+                  <globmapper from="*" to="${generated}/*"/>
+                </touch>
+              </target>
             </configuration>
           </execution>
         </executions>

@@ -27,19 +27,33 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <!-- Copies the jars of the server into this jar. ConsumerIT checks that a user downloads at most 110 MB. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
             <id>server</id>
             <phase>prepare-package</phase>
-            <goals><goal>exec</goal></goals>
+            <goals><goal>run</goal></goals>
             <configuration>
-              <executable>sh</executable>
-              <arguments>
-                <argument>src/main/scripts/bundle-server.sh</argument>
-                <argument>${java.home}/bin/jar</argument>
-                <argument>${project.build.outputTimestamp}</argument>
-              </arguments>
+              <target>
+                <property name="lib" location="../../node/target/actd/lib"/>
+                <property name="bundle" location="${project.build.outputDirectory}/META-INF/actd-server"/>
+                <delete dir="${bundle}"/>
+                <!-- The fixed flags of these members enable neither TLS nor a feature that calls other gRPC servers. -->
+                <copy todir="${bundle}">
+                  <fileset dir="${lib}" includes="*.jar" excludes="*-boringssl-static-* grpc-netty-shaded-* rocksdbjni-*"/>
+                </copy>
+                <!-- Linux with glibc on x86-64 uses LevelDB. On the remaining platforms, the user adds the complete jar. -->
+                <zip destfile="${bundle}/rocksdbjni-${rocksdb.version}.jar" modificationtime="01/01/2000 12:00 PM">
+                  <zipfileset src="${lib}/rocksdbjni-${rocksdb.version}.jar"
+                              includes="org/ *-linux-aarch64.so *-osx-arm64.jnilib *-win64.dll"/>
+                </zip>
+                <pathconvert property="index" pathsep="${line.separator}">
+                  <sort><fileset dir="${bundle}"/></sort>
+                  <flattenmapper/>
+                </pathconvert>
+                <echo file="${bundle}/index" message="${index}"/>
+              </target>
             </configuration>
           </execution>
         </executions>

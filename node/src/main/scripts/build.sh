@@ -2,17 +2,19 @@
 
 modules='protocol raft persistence state-machine actors requests grpc-api extensions node cli'
 
-# Prints a checksum of everything that the programs are built from. It depends on contents only, so a copy of a checkout is up to date.
-source_checksum() (
+# Prints the names and then the contents of the files that the programs are built from. A copy of a checkout gives the same output.
+print_sources() (
     cd "$home" || exit
-    for module in $modules; do
-        find "$module/pom.xml" "$module/src/main" -type f ! -path '*/src/main/scripts/*' ! -name .DS_Store
-    done | LC_ALL=C sort | tr '\n' '\0' | xargs -0 cksum pom.xml | cksum
+    set -- pom.xml
+    for module in $modules; do set -- "$@" "$module/pom.xml" "$module/src/main"; done
+    names=$(find "$@" -type f ! -path '*/src/main/scripts/*' ! -name .DS_Store | LC_ALL=C sort)
+    printf '%s\n' "$names" | tr '\n' ' '
+    printf '%s\n' "$names" | tr '\n' '\0' | xargs -0 cat
 )
 
-# Whether the jars in directory $1 were built from the current sources. Maven writes source-checksum after it has packaged them.
+# Whether the jars in directory $1 were built from the current sources. The execution launcher-files in pom.xml records them.
 is_up_to_date() {
-    [ -r "$1/source-checksum" ] && read -r built <"$1/source-checksum" && [ "$built" = "$(source_checksum)" ]
+    [ -r "$1/sources" ] && [ "$(cksum <"$1/sources")" = "$(print_sources | cksum)" ]
 }
 
 # Reads Maven's output, and prints a line for each module and for every 100 downloads.

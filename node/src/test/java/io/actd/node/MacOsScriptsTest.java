@@ -45,7 +45,7 @@ class MacOsScriptsTest {
                 while [ -e hold ]; do sleep 0.05; done
                 home=.; . node/src/main/scripts/build.sh
                 for dist in node/target/actd cli/target/tools; do
-                    mkdir -p $dist/lib $dist/native && : >$dist/lib/a.jar && source_checksum >$dist/source-checksum
+                    mkdir -p $dist/lib $dist/native && : >$dist/lib/a.jar && print_sources >$dist/sources
                 done
                 # Otherwise the tools would start a training run that outlives the test.
                 (. node/src/main/scripts/find-jdk.sh && aot_inputs cli/target/tools >cli/target/tools/aot-inputs)
