@@ -112,7 +112,7 @@ class AotCacheTest {
                 *version) echo plain >>launches ;;
                 esac""");
         shell("""
-        cd .. && cp -r --parents cli/src/main/scripts "$0" && cd "$0"
+        tar -C .. -cf - cli/src/main/scripts | tar -C "$0" -xf - && cd "$0"
         mkdir -p cli/target/tools && cp -r node/target/actd/lib cli/target/tools
         """);
         assertEquals("plain plain plain train cached cached", launches("""
@@ -131,7 +131,7 @@ class AotCacheTest {
         fakeJava("case $* in *TrainingRun*) echo train >>launches; exit " + trainingStatus
                 + ";; esac; echo run >>launches; echo $*");
         shell("""
-        cd .. && cp -r --parents bin node/src/main/scripts "$0" && cd "$0"
+        tar -C .. -cf - bin node/src/main/scripts | tar -C "$0" -xf - && cd "$0"
         mkdir -p node/target/actd && mv lib node/target/actd
         echo 'is_up_to_date() { true; }' >>node/src/main/scripts/build.sh
         """);

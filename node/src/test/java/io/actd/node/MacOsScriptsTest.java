@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The scripts under {@code testing/imitate-macos}, in a checkout with a space in its path. Its JVM prints its command
  * line, and its Maven creates empty jars.
  */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the imitation of macOS needs Linux")
 class MacOsScriptsTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final String PRELUDE = """

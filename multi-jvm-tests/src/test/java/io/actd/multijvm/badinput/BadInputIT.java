@@ -35,6 +35,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -42,6 +44,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * bounded.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux reports the resident memory")
 class BadInputIT {
     private static final long MAX_GROWTH_BYTES = 768L << 20;
     private static final String PUT = "/etcdserverpb.KV/Put";

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * The flags of one server; addresses and directory stay the same over restarts.
@@ -136,9 +137,9 @@ public record ServerConfig(
     }
 
     List<String> commandLine() {
-
-        // A test run in the background ignores SIGINT. Without env the server would inherit that.
-        List<String> args = new ArrayList<>(List.of("env", "--default-signal=INT,TERM"));
+        List<String> args = new ArrayList<>();
+        // A test run in the background ignores SIGINT. Without GNU env the server would inherit that.
+        if (OS.LINUX.isCurrentOs()) args.addAll(List.of("env", "--default-signal=INT,TERM"));
         args.addAll(launcher);
         args.addAll(target.command());
         String cluster = initialCluster.isEmpty() ? name + "=" + peerUrl() : initialCluster;

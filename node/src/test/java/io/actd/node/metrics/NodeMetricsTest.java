@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Spec operations.md §8. */
@@ -253,6 +255,7 @@ class NodeMetricsTest {
     }
 
     @Test // §8.5
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux reports the resident memory")
     void processMetrics_areExported() throws Exception {
         var text = text(metrics());
         assertTrue(text.lines().anyMatch(l -> l.matches("process_resident_memory_bytes [1-9].*")), text);

@@ -47,7 +47,7 @@ class DiskContractTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
     void fileSystemWithoutASize_isUnlimited() throws IOException {
         assertEquals(Long.MAX_VALUE, new SystemDisk().usableBytes(Path.of("/proc")));
     }

@@ -16,6 +16,7 @@ import io.actd.persistence.backend.DiskFullException;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Disk;
+import io.actd.persistence.environment.Platform;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.testkit.SimulatedDisk;
 import java.io.File;
@@ -50,6 +51,7 @@ final class LevelDbBackendTest {
     Path directory;
 
     LevelDbBackendTest(StorageEngine engine) {
+        assumeTrue(engine != StorageEngine.LEVELDB || Platform.isGlibcOnAmd64(), "LevelDB needs Linux on x86-64");
         this.engine = engine;
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
@@ -15,6 +16,7 @@ import io.actd.persistence.backend.engine.StorageEngine;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.Platform;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.TestEnvironment;
@@ -50,6 +52,7 @@ final class SplitBackendTest {
     Path directory;
 
     SplitBackendTest(StorageEngine engine) {
+        assumeTrue(engine != StorageEngine.LEVELDB || Platform.isGlibcOnAmd64(), "LevelDB needs Linux on x86-64");
         this.engine = engine;
     }
 
