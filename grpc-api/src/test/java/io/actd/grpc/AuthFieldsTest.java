@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +71,7 @@ class AuthFieldsTest {
 
     @ParameterizedTest
     @MethodSource("methods")
+    @Tag("slow")
     void anyCombinationOfFields_isRejectedOrEachChangesTheOutcome(MethodDescriptor method) throws Exception {
         var fields = leaves(method.getInputType()).collect(Collectors.toSet());
         var outcomes = new HashMap<Set<FieldDescriptor>, List<Object>>();

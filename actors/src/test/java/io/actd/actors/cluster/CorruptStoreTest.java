@@ -230,6 +230,7 @@ class CorruptStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void entryNeedsARecordThatThePeersHaveCompacted_memberGetsOneSnapshot() throws Exception {
         try (var cluster = TestCluster.ofThree(dir)) {
             ok(cluster.leader().put("k", large("k")));
@@ -277,6 +278,7 @@ class CorruptStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void copiesAreLateOnLiveConnections_areRequestedAgainOnlyAfterALoss() throws Exception {
         try (var cluster = TestCluster.ofThree(dir)) {
             var damaged = cluster.follower();

@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -227,6 +228,7 @@ class SnapshotTransferTest {
     }
 
     @Test
+    @Tag("slow")
     void peerSilent_partialStoreIsKeptUntilTheFollowerHasCaughtUp() throws IOException {
         try (var fixture = new SnapshotTransferFixture()) {
             var metadata = fixture.write(100);

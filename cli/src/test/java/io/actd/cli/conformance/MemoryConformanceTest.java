@@ -43,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Hundreds of large calls whose clients read nothing end no member with 128 MiB of heap, and their memory is released. */
+@Tag("slow")
 class MemoryConformanceTest {
     /** Their values together are twice the heap. */
     private static final int CALLS = 200;
@@ -107,7 +108,6 @@ class MemoryConformanceTest {
     /** A case gets all calls to itself if it is large, or if it would make others fail. The rest share them. */
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
     void everyOperation_endsNoMember(Transport transport) throws Exception {
 
         var cases = new ArrayList<>(Case.representatives(fixture));

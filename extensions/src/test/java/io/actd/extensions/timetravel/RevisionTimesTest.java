@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -158,6 +159,7 @@ class RevisionTimesTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {3, 40, 900, 20_000, HOUR})
+    @Tag("slow")
     void burstsWithTimesOutOfOrder_answerIsExactOrWithinItsPrecision(long disorderMillis) {
         var random = new SplittableRandom(disorderMillis);
         var times = new ArrayList<>(List.of(START));

@@ -328,6 +328,7 @@ class TlsContextTest {
 
     @ParameterizedTest
     @MethodSource("ignoredExtensions")
+    @Tag("slow")
     void extensionThatEtcdIgnores_worksOnBothSidesOfBothPorts(Extension extension) throws Exception {
         var sub = ca.intermediate("sub.crt")
                 .withExtensions(

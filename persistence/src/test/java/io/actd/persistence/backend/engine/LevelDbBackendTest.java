@@ -166,6 +166,7 @@ final class LevelDbBackendTest {
     }
 
     @Test
+    @Tag("slow")
     void tableDamagedBeforeACompaction_isNeverServed() throws IOException {
         try (var backend = open()) {
             put(backend, Bucket.KEY, "account", "balance=1000");
@@ -178,7 +179,7 @@ final class LevelDbBackendTest {
         try (var backend = open()) {
             put(backend, Bucket.KEY, "a", "1");
             put(backend, Bucket.KEY, "b", "1");
-            reclaim(backend);
+            backend.reclaim(Bucket.KEY, new byte[] {0}, new byte[] {(byte) 0xff});
         } catch (CorruptStoreException e) {
             // Whether the compaction reports the damage depends on the engine.
         }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -191,6 +192,7 @@ final class IndexCheckpointTest {
     }
 
     @Test
+    @Tag("slow")
     void diskFailsAtAnyOperationOfACheckpoint_compactionFinishesAndTheStoreRestarts() {
         fill(300);
         for (int round = 0; round < 40; round++) {

@@ -62,6 +62,7 @@ class ScenariosTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"one-survivor", "standby-fails", "demoted-leader", "scale-down"})
+    @Tag("slow")
     void shortManagedScenario_meetsItsExpectations(String name) {
         assertEquals(List.of(), Simulation.run(Scenarios.named(name).plan(1)).violations());
     }
