@@ -56,14 +56,16 @@ class ProcessIT {
         assertTrue(server.log().find(line -> line.contains("/ui/")).isEmpty());
     }
 
-    // spec OP-62
+    // spec OP-62, OP-83
     @Test
-    void sigterm_exitsCleanlyAndKeepsData() {
+    void sigterm_exitsCleanlyAndKeepsData() throws Exception {
         ServerProcess server = servers.start();
         server.put("k", "v");
         assertEquals(ServerUnderTest.underTest().terminatedStatus(), server.terminate());
         server.restart();
         assertEquals("v", server.get("k"));
+        server.terminate();
+        assertLogIsJsonWithoutErrors(server);
     }
 
     // etcd#2277, spec OP-121: etcd's unit does not count the status 143 as a clean stop
@@ -123,15 +125,7 @@ class ProcessIT {
         }
     }
 
-    // spec OP-83
-    @Test
-    @Tag("rotating")
-    void log_isJsonFromTheFirstLineToTheLast() throws Exception {
-        ServerProcess server = servers.start();
-        server.put("k", "v");
-        server.terminate();
-        server.restart();
-        server.terminate();
+    private static void assertLogIsJsonWithoutErrors(ServerProcess server) throws Exception {
         List<String> lines = server.log().all();
         assertFalse(lines.isEmpty());
         for (String line : lines) {
