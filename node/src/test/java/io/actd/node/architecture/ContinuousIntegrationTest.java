@@ -46,12 +46,15 @@ class ContinuousIntegrationTest {
     /** {@code ./check} would not see that its subclasses belong to a slice. */
     @Test
     void abstractClass_hasNoRotatingTest() {
-        var missed = TESTS.stream().filter(file -> isAbstract(file) && read(file).contains("(\"rotating\")"));
+        var missed =
+                TESTS.stream().filter(file -> isAbstract(file) && read(file).contains("(\"rotating\")"));
         assertEquals(List.of(), missed.toList());
     }
 
     private static boolean isAbstract(Path file) {
-        return Pattern.compile("(?m)^(public )?abstract class ").matcher(read(file)).find();
+        return Pattern.compile("(?m)^(public )?abstract class ")
+                .matcher(read(file))
+                .find();
     }
 
     @Test

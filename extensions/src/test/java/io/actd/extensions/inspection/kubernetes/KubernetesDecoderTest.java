@@ -87,7 +87,8 @@ class KubernetesDecoderTest {
     @Test
     @Tag("slow")
     void fixturesOfKubernetes_equalTheirYaml() throws Exception {
-        var download = new ProcessBuilder(Programs.require("go").toString(), "mod", "download", "-json", "k8s.io/api@v0.37.2")
+        var download = new ProcessBuilder(
+                        Programs.require("go").toString(), "mod", "download", "-json", "k8s.io/api@v0.37.2")
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         var module = JsonParser.parseReader(download.inputReader()).getAsJsonObject();
