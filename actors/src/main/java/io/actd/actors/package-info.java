@@ -4,7 +4,7 @@
  *
  * <pre>
  *   raft.RaftNode ──► wal.WalWriter
- *        │      └───► peer.Peer ──► the other members
+ *        │      └───► peer.PeerTransport ──► the other members
  *        ▼
  *   applier.Applier ──► watch.WatchHub ──► watch.WatchStream
  *               └─────► lease.Lessor

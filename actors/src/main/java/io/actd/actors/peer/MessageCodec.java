@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Converts between {@link PeerMessage} and the {@link Envelope} of {@code peer.proto}. */
-final class MessageCodec {
+public final class MessageCodec {
     private static final PeerProto.Empty EMPTY = PeerProto.Empty.getDefaultInstance();
 
     private static final int MIN_ALIASED_BYTES = 2 << 10;
@@ -35,7 +35,7 @@ final class MessageCodec {
     private MessageCodec() {}
 
     /** Parses a frame. Commands still refer to its bytes, until {@link #decode} copies them. */
-    static Envelope parse(ByteBuffer frame) throws InvalidProtocolBufferException {
+    public static Envelope parse(ByteBuffer frame) throws InvalidProtocolBufferException {
         if (frame.remaining() >= MIN_ALIASED_BYTES) {
             var in = UnsafeByteOperations.unsafeWrap(frame).newCodedInput();
             in.enableAliasing(true);
@@ -46,7 +46,7 @@ final class MessageCodec {
     }
 
     /** The result shares the message's payloads. */
-    static Envelope encode(PeerMessage message) {
+    public static Envelope encode(PeerMessage message) {
         var out = Envelope.newBuilder();
         switch (message) {
             case PeerMessage.Raft raft -> encode(raft.message(), out);
@@ -185,7 +185,7 @@ final class MessageCodec {
     }
 
     /** @throws IllegalArgumentException if the message is invalid, or of a kind that this version does not know */
-    static PeerMessage decode(Envelope in, long from, long to) {
+    public static PeerMessage decode(Envelope in, long from, long to) {
         long term = in.getTerm();
         return switch (in.getBodyCase()) {
             case REQUEST_VOTE -> {

@@ -16,19 +16,19 @@ import org.apache.pekko.actor.Address;
  * @param port -1 for a Unix socket
  * @param dialHost the host to connect to: {@code host}, or one of its addresses
  */
-record PeerUrl(boolean tls, String host, int port, String dialHost) {
+public record PeerUrl(boolean tls, String host, int port, String dialHost) {
     /** Separates a URL from the address at which it is dialed. */
-    static final String AT = " at ";
+    public static final String AT = " at ";
 
     private static final Pattern TCP = Pattern.compile("(?i)http(s?)://(?:\\[([^]]+)]|([^:/\\[]*)):(\\d{1,5})");
     private static final Pattern UNIX = Pattern.compile("(?i)unix(s?):(?://)?(.+)");
 
-    PeerUrl(boolean tls, String host, int port) {
+    public PeerUrl(boolean tls, String host, int port) {
         this(tls, host, port, host);
     }
 
-    /** Like {@link #parse}, and also accepts the result of {@link TcpNetwork#at}. */
-    static Optional<PeerUrl> parseWithAddress(String text) {
+    /** Like {@link #parse}, and also accepts the result of {@code TcpNetwork.at}. */
+    public static Optional<PeerUrl> parseWithAddress(String text) {
         int at = text.indexOf(AT);
         if (at < 0 || UNIX.matcher(text).matches()) return parse(text);
         return parse(text.substring(0, at))
@@ -36,7 +36,7 @@ record PeerUrl(boolean tls, String host, int port, String dialHost) {
     }
 
     /** Empty if the text is not a peer URL; a membership may hold any text (spec M-9). */
-    static Optional<PeerUrl> parse(String text) {
+    public static Optional<PeerUrl> parse(String text) {
         var unix = UNIX.matcher(text);
         if (unix.matches()) return Optional.of(new PeerUrl(!unix.group(1).isEmpty(), unix.group(2), -1));
         var tcp = TCP.matcher(text);
@@ -46,12 +46,12 @@ record PeerUrl(boolean tls, String host, int port, String dialHost) {
     }
 
     /** Skips texts that are not peer URLs. */
-    static List<PeerUrl> parseAll(Collection<String> texts) {
+    public static List<PeerUrl> parseAll(Collection<String> texts) {
         return texts.stream().flatMap(text -> parseWithAddress(text).stream()).toList();
     }
 
     /** The URLs that Pekko accepts as the address of an actor system. */
-    static List<PeerUrl> forArtery(Collection<String> texts) {
+    public static List<PeerUrl> forArtery(Collection<String> texts) {
         return parseAll(texts).stream().filter(PeerUrl::isStrictUri).toList();
     }
 
@@ -63,22 +63,22 @@ record PeerUrl(boolean tls, String host, int port, String dialHost) {
         }
     }
 
-    boolean unix() {
+    public boolean unix() {
         return port < 0;
     }
 
     /** The name that the server's certificate must have. */
-    String serverName() {
+    public String serverName() {
         var name = unix() ? host.substring(host.lastIndexOf('/') + 1).replaceFirst(":\\d+$", "") : host;
         return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
     }
 
     /** The host as written in a URI: an IPv6 address is in brackets. */
-    String uriHost() {
+    public String uriHost() {
         return host.contains(":") ? "[" + host + "]" : host;
     }
 
-    Address address(String system) {
+    public Address address(String system) {
         return new Address("pekko", system, uriHost(), port);
     }
 

@@ -35,7 +35,7 @@ public final class RateLimitedLogger {
     }
 
     /** Like {@link #warn(String, String)}, with the field {@code error} unless that is null. */
-    synchronized void warn(String subject, String text, @Nullable String error) {
+    public synchronized void warn(String subject, String text, @Nullable String error) {
         long now = clock.nanoTime();
         var known = subjects.get(subject);
         if (known != null && now - known.loggedNanos < INTERVAL_NANOS) {

@@ -1,21 +1,9 @@
 /**
- * The network between members. {@link io.actd.actors.peer.PeerTransport} sends a {@link io.actd.actors.peer.PeerMessage}, and
- * {@link io.actd.actors.peer.PeerListener} receives it. {@link io.actd.actors.peer.PeerNetwork} connects the two; real processes use
- * {@link io.actd.actors.peer.TcpNetwork}.
+ * The messages between members, and the interfaces through which the actors exchange them. {@link PeerTransport} sends
+ * a {@link PeerMessage}, {@link PeerListener} receives it, and {@link PeerQueries} matches responses to requests.
  *
- * <pre>
- *   RaftNode, SnapshotSender, …                               mailboxes of RaftNode, SnapshotReceiver, …
- *        │ PeerMessage                                                   ▲ PeerMessage
- *   TcpTransport                                                    PeerListener
- *        │                                                               │
- *   Peer (an actor) ─┬─ PeerChannel ───── PeerConnection ══ Netty ══ PeerConnection
- *                    └─ PeerChannel ───── PeerConnection ══ Netty ══ PeerConnection
- *
- *   ReachabilityMonitor ◀── Pekko Cluster ◀── Artery ◀── ArteryRelay ◀── PeerPort
- * </pre>
- *
- * <p>Messages arrive at most once, and in order per connection. A peer is identified by its member ID. Its URLs come from the applied
- * membership, from the peer itself or from the start protocol, never from Pekko Cluster.
+ * <p>A {@link PeerNetwork} connects a member to its peers. The package {@code transport} implements it over TCP, and
+ * starts the actors of {@code pekkocluster}. This package uses neither of them, so that a simulation can replace both.
  */
 @NullMarked
 package io.actd.actors.peer;

@@ -10,8 +10,8 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberConfigBuilder;
 import io.actd.actors.member.MemberExtensions;
 import io.actd.actors.peer.InMemoryNetwork;
-import io.actd.actors.peer.PeerConfig;
 import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.pekkocluster.PekkoConfig;
 import io.actd.persistence.testkit.PausableClock;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
@@ -148,7 +148,7 @@ public final class TestCluster implements AutoCloseable {
         var queues = "actd.peer.pipeline-queue-size = " + queueMessages;
         for (var self : initialMembers) {
             var system = ConfigFactory.parseString(queues)
-                    .withFallback(PeerConfig.withoutCluster())
+                    .withFallback(PekkoConfig.withoutCluster())
                     .withFallback(ConfigFactory.load());
             var config = cluster.config(self, MemberConfig.Start.BOOTSTRAP, initialMembers, VERSION);
             cluster.members.put(self.getID(), new TestMember(config, system, cluster.clock));

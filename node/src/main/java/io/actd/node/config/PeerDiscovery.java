@@ -1,6 +1,6 @@
 package io.actd.node.config;
 
-import io.actd.actors.peer.TcpNetwork;
+import io.actd.actors.peer.transport.TcpNetwork;
 import io.actd.extensions.BadValueException;
 import io.actd.extensions.Url;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.actd.node.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.actd.actors.peer.PeerConfig;
-import io.actd.actors.peer.PekkoCluster;
+import io.actd.actors.peer.pekkocluster.PekkoCluster;
+import io.actd.actors.peer.pekkocluster.PekkoConfig;
 import io.actd.extensions.Url;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.dispatch.ActorSystems;
@@ -49,7 +49,7 @@ record ActorSystemFactory(
         var urls = arteryUrls();
         boolean onlyTls = config.urls().peers().stream().allMatch(Url::secure);
         return new PekkoCluster(
-                PeerConfig.arteryUrl(urls, onlyTls),
+                PekkoConfig.arteryUrl(urls, onlyTls),
                 url -> clusterSystem(List.of(url), onlyTls),
                 !config.urls().management().isEmpty());
     }
@@ -70,11 +70,11 @@ record ActorSystemFactory(
     private ActorSystem<?> clusterSystem(List<String> urls, boolean onlyTls) throws IOException {
         var peers = CLUSTER_THREADS
                 .withFallback(
-                        PeerConfig.attributes(config.member().reconfiguration().zone(), ServerVersion.ACTD))
-                .withFallback(PeerConfig.of(PortCheck.freeOnLoopback(), urls, onlyTls));
+                        PekkoConfig.attributes(config.member().reconfiguration().zone(), ServerVersion.ACTD))
+                .withFallback(PekkoConfig.of(PortCheck.freeOnLoopback(), urls, onlyTls));
         return create(
                 Behaviors.empty(),
-                tls.secret().isRequired() ? PeerConfig.withSecret().withFallback(peers) : peers);
+                tls.secret().isRequired() ? PekkoConfig.withSecret().withFallback(peers) : peers);
     }
 
     /** Creates the small system in which a process that has none of its own runs the {@link NodeSupervisor}. */
@@ -88,7 +88,7 @@ record ActorSystemFactory(
     /**
      * Creates the private actor system of a member.
      *
-     * @param peers from {@link PeerConfig}
+     * @param peers from {@link PekkoConfig}
      */
     <T> ActorSystem<T> create(Behavior<T> guardian, Config peers) {
         return ActorSystems.create(guardian, SYSTEM_NAME, setup(peers));

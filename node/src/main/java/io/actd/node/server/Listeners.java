@@ -3,7 +3,7 @@ package io.actd.node.server;
 import io.actd.actors.api.ServiceStatus;
 import io.actd.actors.api.ServiceStatus.Phase;
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.peer.PekkoCluster;
+import io.actd.actors.peer.pekkocluster.PekkoCluster;
 import io.actd.extensions.NodeStatus;
 import io.actd.extensions.Url;
 import io.actd.grpc.ApiServer;

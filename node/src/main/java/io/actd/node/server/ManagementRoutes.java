@@ -1,6 +1,6 @@
 package io.actd.node.server;
 
-import io.actd.actors.peer.PekkoCluster;
+import io.actd.actors.peer.pekkocluster.PekkoCluster;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.http.javadsl.model.StatusCodes;

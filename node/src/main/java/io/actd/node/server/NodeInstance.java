@@ -10,9 +10,9 @@ import io.actd.actors.bootstrap.StartProtocol;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.StorageSettings;
-import io.actd.actors.peer.PeerConfig;
-import io.actd.actors.peer.PekkoCluster;
-import io.actd.actors.peer.TcpNetwork;
+import io.actd.actors.peer.pekkocluster.PekkoCluster;
+import io.actd.actors.peer.pekkocluster.PekkoConfig;
+import io.actd.actors.peer.transport.TcpNetwork;
 import io.actd.extensions.MemberSetup;
 import io.actd.extensions.OpenedMember;
 import io.actd.extensions.Url;
@@ -119,7 +119,7 @@ final class NodeInstance {
         onClose.accept(cluster::close);
         this.network = new TcpNetwork(metrics.peers(), environment, tls, cluster, this::onOtherIncarnation);
         onClose.accept(network::close);
-        this.system = systems.create(guardian(), PeerConfig.withoutCluster());
+        this.system = systems.create(guardian(), PekkoConfig.withoutCluster());
         onClose.accept(this::shutDown);
         this.listeners = new Listeners(system, config, metrics, security, extensions.forApi(), () -> status);
     }

@@ -2,7 +2,7 @@ package io.actd.node.server;
 
 import com.google.common.base.Utf8;
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.peer.PeerSecret;
+import io.actd.actors.peer.transport.PeerSecret;
 import io.actd.extensions.AutoJoin;
 import io.actd.extensions.BadValueException;
 import io.actd.extensions.Url;

@@ -1,7 +1,7 @@
 package io.actd.node.server;
 
 import io.actd.actors.bootstrap.StartDriver;
-import io.actd.actors.peer.TcpNetwork;
+import io.actd.actors.peer.transport.TcpNetwork;
 import io.actd.node.config.InitialCluster;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.PeerDiscovery;

@@ -2,8 +2,8 @@ package io.actd.node.tls;
 
 import com.google.common.base.Suppliers;
 import com.google.common.net.InetAddresses;
-import io.actd.actors.peer.PeerSecret;
-import io.actd.actors.peer.TlsProvider;
+import io.actd.actors.peer.transport.PeerSecret;
+import io.actd.actors.peer.transport.TlsProvider;
 import io.actd.persistence.environment.UncheckedIo;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.actd.node.tls;
 
-import io.actd.actors.peer.PeerSecret;
-import io.actd.actors.peer.TlsProvider;
+import io.actd.actors.peer.transport.PeerSecret;
+import io.actd.actors.peer.transport.TlsProvider;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.peer.PeerMetrics;
-import io.actd.actors.peer.PeerSecret;
-import io.actd.actors.peer.PekkoCluster;
-import io.actd.actors.peer.TcpNetwork;
+import io.actd.actors.peer.pekkocluster.PekkoCluster;
+import io.actd.actors.peer.transport.PeerSecret;
+import io.actd.actors.peer.transport.TcpNetwork;
 import io.actd.node.config.NodeConfig;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.typesafe.config.ConfigFactory;
-import io.actd.actors.peer.PeerConfig;
 import io.actd.actors.peer.PeerMetrics;
-import io.actd.actors.peer.PeerSecret;
-import io.actd.actors.peer.PekkoCluster;
-import io.actd.actors.peer.TcpNetwork;
+import io.actd.actors.peer.pekkocluster.PekkoCluster;
+import io.actd.actors.peer.pekkocluster.PekkoConfig;
+import io.actd.actors.peer.transport.PeerSecret;
+import io.actd.actors.peer.transport.TcpNetwork;
 import io.actd.node.config.NodeConfig;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which certificates a peer port and a dialing member accept. The only member is at {@code member.test}. */
 class PeerTlsTest {
     private static final ActorTestKit KIT =
-            ActorTestKit.create(PeerConfig.withoutCluster().withFallback(ConfigFactory.load()));
+            ActorTestKit.create(PekkoConfig.withoutCluster().withFallback(ConfigFactory.load()));
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final ClusterInfoResponse RESPONSE =
             ClusterInfoResponse.newBuilder().setClusterId(7).build();

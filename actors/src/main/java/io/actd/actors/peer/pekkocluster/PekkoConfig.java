@@ -1,0 +1,116 @@
+package io.actd.actors.peer.pekkocluster;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import io.actd.actors.peer.PeerNetwork;
+import io.actd.actors.peer.PeerUrl;
+import java.lang.module.ModuleDescriptor;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.util.Version;
+
+/**
+ * Builds the Pekko settings of a member's actor system, which must override all other settings. Those that do not
+ * depend on addresses are in {@code peer.conf}. The actor systems of all members must have the same name.
+ */
+public final class PekkoConfig {
+    /** The prefix of the role that names a node's zone. */
+    static final String ZONE_ROLE = "zone-";
+
+    private static final String ARTERY = "pekko.remote.artery.";
+
+    private PekkoConfig() {}
+
+    /**
+     * Settings with Pekko Cluster.
+     *
+     * @param bind a free port on loopback, to which the peer port relays Artery's connections
+     * @param urls peer URLs that lead to this process. The first that Pekko accepts becomes the address of the actor system; if it is
+     *     https, the system needs an {@code SSLEngineProviderSetup}. Without one, the member forms a Pekko cluster of its own
+     * @param onlyTls whether the peer port requires TLS; then Artery's port does, too
+     */
+    public static Config of(InetSocketAddress bind, List<String> urls, boolean onlyTls) {
+        var loopback = new PeerUrl(onlyTls, bind.getAddress().getHostAddress(), bind.getPort());
+        var canonical = canonical(urls, onlyTls).orElse(loopback);
+        var addresses = Map.of(
+                ARTERY + "transport",
+                canonical.tls() ? "tls-tcp" : "tcp",
+                ARTERY + "bind.hostname",
+                loopback.uriHost(),
+                ARTERY + "bind.port",
+                loopback.port(),
+                ARTERY + "canonical.hostname",
+                canonical.uriHost(),
+                ARTERY + "canonical.port",
+                canonical.port());
+        return ConfigFactory.parseMap(addresses, "peer URLs").withFallback(defaults());
+    }
+
+    /** Settings that precede those of {@link #of} if the secret is required: Artery can prove it only in a TLS handshake. */
+    public static Config withSecret() {
+        return ConfigFactory.parseMap(Map.of(ARTERY + "transport", "tls-tcp"));
+    }
+
+    /**
+     * Settings for what gossip says about this member.
+     *
+     * @param zone empty for none
+     * @param release the version of actd, such as {@code 0.2.0} or {@code 0.3.0-rc.1}
+     */
+    public static Config attributes(String zone, String release) {
+        var roles = zone.isEmpty() ? List.of() : List.of(ZONE_ROLE + zone);
+        // Pekko rejects a dot in the pre-release part (findings/pekko-version-is-not-semantic.sh).
+        var parts = release.replaceFirst("\\+.*", "").split("-", 2);
+        var version = parts.length == 1 ? parts[0] : parts[0] + "-" + parts[1].replace('.', '-');
+        return ConfigFactory.parseMap(Map.of("pekko.cluster.roles", roles, "pekko.cluster.app-version", version));
+    }
+
+    /**
+     * Returns whether one {@code app-version} of {@link #attributes} is a later release than another. Pekko's own order puts a
+     * release before its release candidates, and {@code rc-10} before {@code rc-9}.
+     */
+    static boolean isLater(Version one, Version other) {
+        return ModuleDescriptor.Version.parse(one.version()).compareTo(ModuleDescriptor.Version.parse(other.version()))
+                > 0;
+    }
+
+    /** Settings without Artery and Pekko Cluster. Raft needs neither. */
+    public static Config withoutCluster() {
+        var local = Map.ofEntries(
+                Map.entry("pekko.actor.provider", "local"),
+                Map.entry("pekko.extensions", List.of()),
+                // Leaves out the serializers, which load hundreds of classes.
+                Map.entry("pekko.library-extensions", List.of("org.apache.pekko.stream.SystemMaterializer$")),
+                Map.entry("pekko.management.http.routes.cluster-management", ""));
+        return ConfigFactory.parseMap(local).withFallback(defaults());
+    }
+
+    private static Config defaults() {
+        return ConfigFactory.parseResources(
+                PeerNetwork.class, "peer.conf", ConfigParseOptions.defaults().setAllowMissing(false));
+    }
+
+    /** Returns the URL of an actor system with the settings of {@link #of}; empty if the other members cannot reach it. */
+    public static String arteryUrl(List<String> urls, boolean onlyTls) {
+        return canonical(urls, onlyTls).map(PeerUrl::toString).orElse("");
+    }
+
+    private static Optional<PeerUrl> canonical(List<String> urls, boolean onlyTls) {
+        return PeerUrl.forArtery(urls.stream()
+                        .filter(text -> !onlyTls || text.startsWith("https:"))
+                        .toList())
+                .stream()
+                .findFirst();
+    }
+
+    public static InetSocketAddress arteryBindAddress(Config config) {
+        return new InetSocketAddress(config.getString(ARTERY + "bind.hostname"), config.getInt(ARTERY + "bind.port"));
+    }
+
+    public static boolean arteryHasTls(Config config) {
+        return config.getString(ARTERY + "transport").equals("tls-tcp");
+    }
+}

@@ -1,0 +1,222 @@
+package io.actd.actors.peer.transport;
+
+import io.actd.actors.api.Ask;
+import io.actd.actors.peer.PeerAddress;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerTransport;
+import io.actd.actors.peer.PeerUrl;
+import io.actd.actors.peer.pekkocluster.ReachabilityMonitor;
+import io.actd.actors.supervision.Supervision;
+import io.actd.protocol.peer.PeerProto.ChannelType;
+import io.actd.protocol.peer.PeerProto.HandshakeRequest;
+import io.actd.protocol.peer.PeerProto.HandshakeRequest.OpenChannel;
+import io.actd.protocol.peer.PeerProto.HandshakeResponse;
+import io.actd.protocol.peer.PeerProto.Hello;
+import io.actd.raft.Message;
+import io.actd.raft.Payload;
+import io.netty.channel.Channel;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+
+/**
+ * Keeps a {@link Peer} actor and two {@link PeerChannel}s for each peer, by member ID, and passes them messages and accepted connections. Thread-safe.
+ *
+ * <p>A connection from an unknown member ID is read, because that member may have joined while this one was down.
+ * Nothing is sent to it until it is {@linkplain #introduce introduced}.
+ */
+final class TcpTransport implements PeerTransport {
+    /** With this many known peers, further introductions are ignored. */
+    private static final int MAX_PEERS = 64;
+
+    /** Connections from unknown member IDs, two for each of 32 members; a further one closes the oldest. */
+    static final int MAX_UNKNOWN = 64;
+
+    private record Actors(ActorRef<Peer.Command> actor, PeerChannel stream, PeerChannel pipeline) {}
+
+    final PeerContext context;
+    private final ActorSystem<?> system;
+    private final Dialer dialer;
+    final ActorRef<ReachabilityMonitor.Command> reachabilityMonitor;
+    /** Modified under the lock on {@code this}, like all fields below. */
+    private final Map<Long, Actors> peers = new ConcurrentHashMap<>();
+
+    private final Set<PeerConnection> accepted = new LinkedHashSet<>();
+    private volatile Hello hello;
+    private long spawned;
+    private boolean stopped;
+
+    TcpTransport(
+            Hello hello,
+            PeerContext context,
+            ActorSystem<?> system,
+            Dialer dialer,
+            ActorRef<ReachabilityMonitor.Command> reachabilityMonitor) {
+        this.hello = hello;
+        this.context = context;
+        this.system = system;
+        this.dialer = dialer;
+        this.reachabilityMonitor = reachabilityMonitor;
+    }
+
+    Hello hello() {
+        return hello;
+    }
+
+    boolean isPeer(long memberId) {
+        return peers.containsKey(memberId);
+    }
+
+    @Override
+    public void send(PeerMessage message) {
+        var peer = peers.get(message.to());
+        if (peer == null) context.metrics().sendFailed(message.to());
+        else if (message.usesPipeline()) split(message).forEach(peer.pipeline()::send);
+        else peer.stream().send(message);
+    }
+
+    /** Splits a long batch of forwarded proposals; the leader accepts or rejects each proposal separately. */
+    static List<PeerMessage> split(PeerMessage message) {
+        if (!(message instanceof PeerMessage.Raft(Message.ForwardedProposal batch))
+                || PeerMessage.RepeatedProposal.fitsOneMessage(batch.payloads())) {
+            return List.of(message);
+        }
+        List<Payload> all = batch.payloads();
+        var parts = new ArrayList<PeerMessage>();
+        for (var half : List.of(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size()))) {
+            parts.addAll(split(new PeerMessage.Raft(
+                    new Message.ForwardedProposal(batch.from(), batch.to(), batch.term(), batch.type(), half))));
+        }
+        return parts;
+    }
+
+    @Override
+    public boolean mayHaveLost(long memberId, long sinceNanos) {
+        var peer = peers.get(memberId);
+        return peer == null
+                || peer.stream().mayHaveLost(sinceNanos)
+                || peer.pipeline().mayHaveLost(sinceNanos);
+    }
+
+    @Override
+    public synchronized void members(Collection<PeerAddress> members) {
+        var removed = new HashSet<>(peers.keySet());
+        for (var member : members) {
+            if (member.memberId() != hello.getMemberId()) continue;
+            hello = hello.toBuilder()
+                    .clearPeerUrls()
+                    .addAllPeerUrls(member.peerUrls())
+                    .build();
+        }
+        for (var member : members) {
+            removed.remove(member.memberId());
+            var peer = peers.get(member.memberId());
+            if (peer == null) spawn(member);
+            else peer.actor().tell(new Peer.SetUrls(PeerUrl.parseAll(member.peerUrls())));
+        }
+        removed.forEach(this::stop);
+        reachabilityMonitor.tell(new ReachabilityMonitor.Members(members));
+    }
+
+    @Override
+    public synchronized void introduce(PeerAddress member) {
+        if (!peers.containsKey(member.memberId()) && peers.size() < MAX_PEERS)
+            spawn(new PeerAddress(member.memberId(), List.of()));
+        var peer = peers.get(member.memberId());
+        if (peer != null) peer.actor().tell(new Peer.SetFoundUrls(PeerUrl.parseAll(member.peerUrls())));
+    }
+
+    @Override
+    public void leader(long memberId) {
+        reachabilityMonitor.tell(new ReachabilityMonitor.LeaderChanged(memberId));
+    }
+
+    /** Spawns a system actor, so that it outlives the member's actors and sends their last messages. */
+    <T> ActorRef<T> spawn(Behavior<T> behavior, String name, Props props) {
+        var actor = system.systemActorOf(
+                Supervision.restartOnFailure(behavior, context.environment().failpoints()),
+                name + "-" + ++spawned,
+                props.withDispatcherFromConfig("actd.raft-dispatcher"));
+        context.listener().onActorStarted(actor);
+        return actor;
+    }
+
+    private void spawn(PeerAddress member) {
+        long id = member.memberId();
+        if (stopped || id == hello.getMemberId()) return;
+        var config = system.settings().config();
+        var stream = new PeerChannel(id, "stream", config, context, this);
+        var pipeline = new PeerChannel(id, "pipeline", config, context, this);
+        var peer = spawn(
+                Peer.create(id, PeerUrl.parseAll(member.peerUrls()), stream, pipeline, this), "peer", Props.empty());
+        peers.put(id, new Actors(peer, stream, pipeline));
+        for (var connection : accepted)
+            if (connection.remote.getMemberId() == id) peer.tell(new Peer.Accepted(connection));
+    }
+
+    private CompletableFuture<Done> stop(long id) {
+        var actors = peers.remove(id);
+        return CompletableFuture.allOf(
+                        stop(actors.stream().actor, PeerChannel.Stop::new),
+                        stop(actors.pipeline().actor, PeerChannel.Stop::new))
+                .thenCompose(written -> stop(actors.actor(), Peer.Stop::new));
+    }
+
+    private <T> CompletableFuture<Done> stop(ActorRef<T> actor, Function<ActorRef<Done>, T> request) {
+        context.listener().onActorStopping(actor);
+        return Ask.ask(actor, request::apply, PeerIo.HANDSHAKE_TIMEOUT, system.scheduler());
+    }
+
+    /** Completes when the messages sent so far have been handed to the event loop. Later ones are dropped. */
+    synchronized CompletableFuture<Void> stop() {
+        stopped = true;
+        return CompletableFuture.allOf(
+                List.copyOf(peers.keySet()).stream().map(this::stop).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Takes over a connection whose request has the right incarnation and receiver. Event loop only. */
+    synchronized void accept(Channel channel, OpenChannel request) {
+        var response = HandshakeResponse.newBuilder().setResponder(hello).build();
+        var connection = PeerConnection.of(channel, request.getSender(), request.getType(), response, context);
+        accepted.add(connection);
+        connection.onClosed(() -> accepted.remove(connection));
+        var peer = peers.get(request.getSender().getMemberId());
+        if (peer != null) {
+            peer.actor().tell(new Peer.Accepted(connection));
+            return;
+        }
+        connection.accept();
+        var unknown = accepted.stream()
+                .filter(other -> !peers.containsKey(other.remote.getMemberId()))
+                .toList();
+        if (unknown.size() > MAX_UNKNOWN) unknown.getFirst().close("too many unknown members");
+    }
+
+    CompletableFuture<PeerConnection> dial(long memberId, PeerUrl url, ChannelType type) {
+        var request = HandshakeRequest.newBuilder()
+                .setOpenChannel(OpenChannel.newBuilder()
+                        .setSender(hello)
+                        .setTo(memberId)
+                        .setType(type))
+                .build();
+        return dialer.dial(url, request, PeerIo.HANDSHAKE_TIMEOUT, () -> {}, (channel, response) -> {
+            var responder = response.getResponder();
+            if (responder.getMemberId() != memberId || responder.getIncarnationId() != hello.getIncarnationId()) {
+                throw new IllegalArgumentException("another member has responded");
+            }
+            return PeerConnection.of(channel, responder, type, null, context);
+        });
+    }
+}

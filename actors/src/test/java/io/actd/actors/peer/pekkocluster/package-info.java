@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.actors.peer.pekkocluster;
+
+import org.jspecify.annotations.NullMarked;

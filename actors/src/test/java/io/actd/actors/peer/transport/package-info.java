@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.actors.peer.transport;
+
+import org.jspecify.annotations.NullMarked;
