@@ -86,7 +86,7 @@ final class LeadershipHandover extends AbstractTimerBehavior<LeadershipHandover.
     private Behavior<Command> poll() {
         if (!member.status().isLeader()) return Behaviors.stopped();
         var self = getContext().getSelf();
-        member.findReplicas(commitIndex).thenAccept(caughtUp -> self.tell(new Progress(caughtUp)));
+        member.findMembersWithEntry(commitIndex).thenAccept(caughtUp -> self.tell(new Progress(caughtUp)));
         return this;
     }
 

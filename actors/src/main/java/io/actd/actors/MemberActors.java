@@ -15,7 +15,7 @@ import io.actd.actors.cluster.StatusExchange;
 import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.corruption.StoreRepairer;
 import io.actd.actors.forwarding.LeaderForwarder;
-import io.actd.actors.health.HealthMonitor;
+import io.actd.actors.health.DelayMonitor;
 import io.actd.actors.health.Measurement;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.lease.LessorSettings;
@@ -87,7 +87,7 @@ final class MemberActors {
     final StatusExchange statuses;
     final Consumer<Reachability> onReachability;
     final ActorRef<RaftNode.Command> raftNode;
-    final ActorRef<HealthMonitor.Command> healthMonitor;
+    final ActorRef<DelayMonitor.Command> delayMonitor;
     final ActorRef<WatchHub.Command> watchHub;
     final ActorRef<LeaderForwarder.Command> forwarder;
     final ActorRef<Lessor.Command> lessor;
@@ -171,7 +171,7 @@ final class MemberActors {
         var repairs = new StoreRepairer.Dependencies(
                 facade, peers, environment, config.electionTimeout(), checkStore, this::onMeasured);
         this.repairer = spawnRestarting(StoreRepairer.create(repairs), "store-repairer", StoreRepairer.DISPATCHER);
-        this.healthMonitor = spawnHealthMonitor();
+        this.delayMonitor = spawnDelayMonitor();
         this.onReachability = startMembershipController();
         routes.attach(this);
         var storage = new SpaceMonitor.Storage(environment.disk(), files.wal(), flusher, snapshots.room());
@@ -184,10 +184,10 @@ final class MemberActors {
         for (var child : context.getChildren()) context.watch(child); // the network's actors, too
     }
 
-    private ActorRef<HealthMonitor.Command> spawnHealthMonitor() {
-        var monitor = HealthMonitor.create(new HealthMonitor.Dependencies(
+    private ActorRef<DelayMonitor.Command> spawnDelayMonitor() {
+        var monitor = DelayMonitor.create(new DelayMonitor.Dependencies(
                 facade, config, peers, environment.clock(), walTimer, flushTimer, this::onMeasured));
-        return spawnRestarting(monitor, "health-monitor", DispatcherSelector.fromConfig("actd.health-dispatcher"));
+        return spawnRestarting(monitor, "delay-monitor", DispatcherSelector.fromConfig("actd.health-dispatcher"));
     }
 
     private void onMeasured(Measurement measurement) {
@@ -196,7 +196,7 @@ final class MemberActors {
 
     /** Sends this member's report to its peers at once. */
     void announce() {
-        healthMonitor.tell(new HealthMonitor.Announce());
+        delayMonitor.tell(new DelayMonitor.Announce());
     }
 
     /** Tells Raft whom to prefer when it hands over by itself. */

@@ -295,8 +295,8 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public CompletionStage<Set<Long>> findReplicas(long index) {
-        return ask(actors().raftNode, replyTo -> new RaftNode.FindReplicas(index, replyTo));
+    public CompletionStage<Set<Long>> findMembersWithEntry(long index) {
+        return ask(actors().raftNode, replyTo -> new RaftNode.FindMembersWithEntry(index, replyTo));
     }
 
     /**

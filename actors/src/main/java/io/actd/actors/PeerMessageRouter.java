@@ -9,7 +9,7 @@ import io.actd.actors.api.Problem;
 import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.corruption.StoreRepairer;
 import io.actd.actors.forwarding.LeaderForwarder;
-import io.actd.actors.health.HealthMonitor;
+import io.actd.actors.health.DelayMonitor;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerListener;
 import io.actd.actors.peer.PeerMessage;
@@ -88,7 +88,7 @@ final class PeerMessageRouter implements PeerListener {
         if (!alive.getVersion().isEmpty()) connections.recordVersion(peer, ServerVersion.parse(alive.getVersion()));
         to.peerList.introduce(new PeerAddress(peer, alive.getPeerUrlsList()));
         connections.recordHealth(peer, HealthReport.decode(alive.getHealth()));
-        to.healthMonitor.tell(new HealthMonitor.Reported(peer, alive.getHealth()));
+        to.delayMonitor.tell(new DelayMonitor.Reported(peer, alive.getHealth()));
         if (alive.getRevisionsCount() > 0)
             to.corruptionChecker.tell(new CorruptionChecker.Revisions(peer, alive.getRevisionsMap()));
     }

@@ -37,7 +37,7 @@ final class DelaySampler {
         long offsetNanos;
     }
 
-    private final HealthMonitor.Dependencies dependencies;
+    private final DelayMonitor.Dependencies dependencies;
     private final MemberApi member;
     private final long timeoutNanos;
     private final Queue<Long> cpu = EvictingQueue.create(SAMPLES);
@@ -55,7 +55,7 @@ final class DelaySampler {
     /** The applied index, since when it has been behind the commit index. */
     private Sample applied = new Sample(-1, 0);
 
-    DelaySampler(HealthMonitor.Dependencies dependencies) {
+    DelaySampler(DelayMonitor.Dependencies dependencies) {
         this.dependencies = dependencies;
         this.member = dependencies.member();
         this.timeoutNanos = dependencies.config().electionTimeout().toNanos();

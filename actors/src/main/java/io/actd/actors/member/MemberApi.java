@@ -67,7 +67,7 @@ public interface MemberApi extends ProposalApi, ReadApi {
     void transferLeadership(long to, TransferReason reason, ResponseCallback callback);
 
     /** Returns the IDs of the members whose logs have this index. Only a leader knows any. */
-    default CompletionStage<Set<Long>> findReplicas(long index) {
+    default CompletionStage<Set<Long>> findMembersWithEntry(long index) {
         return CompletableFuture.completedStage(Set.of());
     }
 

@@ -129,7 +129,7 @@ final class RaftDriver {
             case RaftNode.ProposeInTerm propose -> onProposeInTerm(propose);
             case RaftNode.ChangeMembers change -> onChangeMembers(change);
             case RaftNode.TransferLeadership transfer -> onTransferLeadership(transfer);
-            case RaftNode.FindReplicas find -> find.replyTo().tell(replicasOf(find.index()));
+            case RaftNode.FindMembersWithEntry find -> find.replyTo().tell(membersWithEntry(find.index()));
             case RaftNode.FromWalWriter(WalWriter.Persisted persisted) -> onPersisted(persisted.batchId());
             case RaftNode.FromWalWriter(WalWriter.Recovered again) ->
                 throw new IllegalStateException("WAL was recovered twice");
@@ -213,7 +213,7 @@ final class RaftDriver {
         }
     }
 
-    private Set<Long> replicasOf(long index) {
+    private Set<Long> membersWithEntry(long index) {
         var membership = raft().membership();
         return Sets.union(membership.voters(), membership.learners()).stream()
                 .filter(member -> raft().matchIndex(member).orElse(-1) >= index)

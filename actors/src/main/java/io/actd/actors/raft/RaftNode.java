@@ -79,7 +79,7 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
     public record TransferLeadership(long to, long requestId) implements Shared {}
 
     /** Asks which members are known to have the log up to {@code index}. Only a leader knows any. */
-    public record FindReplicas(long index, ActorRef<Set<Long>> replyTo) implements Shared {}
+    public record FindMembersWithEntry(long index, ActorRef<Set<Long>> replyTo) implements Shared {}
 
     /** A peer has acknowledged snapshot chunks. */
     public record SnapshotAcknowledged(SnapshotAck ack) implements ForLeader {}

@@ -180,7 +180,7 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
         var metadata = first.metadata();
         SnapshotRestorer restorer;
         try {
-            restorer = dependencies.stores().newRestorer(dependencies.self().clusterId(), metadata);
+            restorer = dependencies.stores().newRestorer(dependencies.self().incarnationId(), metadata);
         } catch (UncheckedIOException e) {
             dependencies.metrics().onReceiveFailed(first.from());
             reject(first, "failed to start receiving: " + e.getMessage());

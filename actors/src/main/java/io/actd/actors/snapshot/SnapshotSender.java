@@ -101,7 +101,7 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
         this.peer = peer;
         this.transferId = transferId;
         this.owner = owner;
-        this.encoder = SnapshotEncoder.of(source.machine().view(), source.self().clusterId(), settings.chunkBytes());
+        this.encoder = SnapshotEncoder.of(source.machine().view(), source.self().incarnationId(), settings.chunkBytes());
         this.pacer = pacer;
         long windowBytes = source.environment().memory().of(LogMemory.UNSENT).limitBytes() / WINDOWS_IN_BUDGET;
         this.maxWindowChunks = Math.clamp(windowBytes / settings.chunkBytes(), 1, settings.windowChunks());

@@ -139,7 +139,7 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
         inRound = true;
         var current = tracker;
         long index = current.sampleCommitIndex();
-        member.statuses().thenAccept(statuses -> member.findReplicas(index)
+        member.statuses().thenAccept(statuses -> member.findMembersWithEntry(index)
                 .thenAccept(replicated -> self.tell(new Polled(current, managed, statuses, index, replicated))));
     }
 

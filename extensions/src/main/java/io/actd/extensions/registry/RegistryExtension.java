@@ -7,8 +7,8 @@ import io.actd.extensions.OpenedMember;
 import io.actd.extensions.registry.client.LocalClient;
 import io.actd.extensions.registry.dns.DnsServer;
 import io.actd.extensions.registry.dns.DnsSettings;
-import io.actd.extensions.registry.health.HealthChecker;
 import io.actd.extensions.registry.health.Network;
+import io.actd.extensions.registry.health.ServiceChecker;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -37,7 +37,7 @@ public final class RegistryExtension implements Extension {
         var networks = checkNetworks(setup.flags());
         if (networks.isEmpty()) return;
         setup.onServing(member -> member.api()
-                .watch(HealthChecker.start(
+                .watch(ServiceChecker.start(
                         LocalClient.of(member, setup),
                         setup.flags().text("service-prefix"),
                         networks,

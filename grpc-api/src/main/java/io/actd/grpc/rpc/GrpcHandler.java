@@ -185,7 +185,7 @@ public final class GrpcHandler {
     }
 
     private CompletionStage<HttpResponse> health(HttpRequest request) {
-        var service = new HealthService(processor, GrpcHeaders.of(request).caller(), serving, shutdown);
+        var service = new GrpcHealthService(processor, GrpcHeaders.of(request).caller(), serving, shutdown);
         return generated(
                 request,
                 1,

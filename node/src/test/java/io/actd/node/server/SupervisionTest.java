@@ -102,7 +102,7 @@ class SupervisionTest {
         var classic = node.processor().system().classicSystem();
         for (var path : List.of("/user/*", "/user/*/*"))
             classic.actorSelection(path).tell(new Identify(""), Adapter.toClassic(probe.ref()));
-        var found = new HashSet<>(Set.of("peer", "stream", "pipeline", "health-checker"));
+        var found = new HashSet<>(Set.of("peer", "stream", "pipeline", "service-checker"));
         while (!found.containsAll(listed))
             probe.receiveMessage(TIMEOUT)
                     .getActorRef()
@@ -224,7 +224,7 @@ class SupervisionTest {
     private Optional<ActorRef> lookUp(String name) {
         var parent =
                 switch (name) {
-                    case "peer", "stream", "pipeline", "health-checker" -> "/system/";
+                    case "peer", "stream", "pipeline", "service-checker" -> "/system/";
                     case "applier", "wal-writer" -> "/user/raft-node/";
                     case "scrubber" -> "/user/store-repairer/";
                     case "watch-stream" -> "/user/watch-hub/";

@@ -64,23 +64,23 @@ public final class SnapshotEncoder implements AutoCloseable {
     private byte @Nullable [] resumeAfter;
     private boolean trailerEncoded;
 
-    private SnapshotEncoder(Backend.View view, long clusterId, int chunkBytes) {
+    private SnapshotEncoder(Backend.View view, long incarnationId, int chunkBytes) {
         this.view = view;
         this.metadata = ConsistentIndex.read(view);
         this.chunkBytes = chunkBytes;
-        fragments.add(ByteBuffer.wrap(new SnapshotHeader(clusterId, metadata).encode()));
+        fragments.add(ByteBuffer.wrap(new SnapshotHeader(incarnationId, metadata).encode()));
     }
 
     /**
      * Starts a snapshot of the records that are flushed so far. They cover at least all entries that the WAL may have
      * discarded. The checkpoint of the key index follows them, so that the receiver need not read them again.
      */
-    public static SnapshotEncoder of(StateView state, long clusterId, int chunkBytes) {
+    public static SnapshotEncoder of(StateView state, long incarnationId, int chunkBytes) {
         var checkpoint = state.store().checkpoint();
         long bytes = checkpoint.sizeBytes();
         var file = checkpoint.openFile();
         try {
-            var encoder = of(state.maintenance().flushedView(), clusterId, chunkBytes);
+            var encoder = of(state.maintenance().flushedView(), incarnationId, chunkBytes);
             encoder.checkpoint = file;
             encoder.checkpointBytes = bytes;
             return encoder;
@@ -91,9 +91,9 @@ public final class SnapshotEncoder implements AutoCloseable {
     }
 
     /** Takes ownership of the view. */
-    static SnapshotEncoder of(Backend.View view, long clusterId, int chunkBytes) {
+    static SnapshotEncoder of(Backend.View view, long incarnationId, int chunkBytes) {
         try {
-            return new SnapshotEncoder(view, clusterId, chunkBytes);
+            return new SnapshotEncoder(view, incarnationId, chunkBytes);
         } catch (Throwable e) {
             view.close();
             throw e;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param metadata the store's last applied entry and membership
  */
-record SnapshotHeader(long clusterId, SnapshotMetadata metadata) {
+record SnapshotHeader(long incarnationId, SnapshotMetadata metadata) {
     static final byte VERSION = 1;
 
     private static final byte[] MAGIC = "actdcopy".getBytes(StandardCharsets.US_ASCII);
@@ -26,7 +26,11 @@ record SnapshotHeader(long clusterId, SnapshotMetadata metadata) {
         var membership = metadata.membership();
         int ids = membership.voters().size() + membership.learners().size();
         var to = ByteBuffer.allocate(FIXED_BYTES + 2 * Integer.BYTES + ids * Long.BYTES);
-        to.put(MAGIC).put(VERSION).putLong(clusterId).putLong(metadata.index()).putLong(metadata.term());
+        to.put(MAGIC)
+                .put(VERSION)
+                .putLong(incarnationId)
+                .putLong(metadata.index())
+                .putLong(metadata.term());
         putIds(to, membership.voters());
         putIds(to, membership.learners());
         return to.array();
@@ -41,7 +45,7 @@ record SnapshotHeader(long clusterId, SnapshotMetadata metadata) {
         if (!Arrays.equals(magic, MAGIC)) throw new CorruptSnapshotException("not a snapshot: wrong magic bytes");
         byte version = in.get();
         if (version != VERSION) throw new CorruptSnapshotException("unsupported snapshot version " + version);
-        long clusterId = in.getLong();
+        long incarnationId = in.getLong();
         long index = in.getLong();
         long term = in.getLong();
         var voters = ids(in);
@@ -50,7 +54,7 @@ record SnapshotHeader(long clusterId, SnapshotMetadata metadata) {
         if (!Collections.disjoint(voters, learners))
             throw new CorruptSnapshotException("a member is voter and learner");
         from.position(in.position());
-        return new SnapshotHeader(clusterId, new SnapshotMetadata(index, term, Membership.of(voters, learners)));
+        return new SnapshotHeader(incarnationId, new SnapshotMetadata(index, term, Membership.of(voters, learners)));
     }
 
     private static void putIds(ByteBuffer to, Set<Long> ids) {

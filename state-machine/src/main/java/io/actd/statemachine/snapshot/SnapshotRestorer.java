@@ -60,10 +60,10 @@ public final class SnapshotRestorer implements AutoCloseable {
     private boolean backendTaken;
 
     /** Takes ownership of a backend that is empty, or that only earlier restorers have written to. */
-    SnapshotRestorer(Backend backend, Environment environment, long clusterId, SnapshotMetadata metadata) {
+    SnapshotRestorer(Backend backend, Environment environment, long incarnationId, SnapshotMetadata metadata) {
         this.backend = backend;
         this.failpoints = environment.failpoints();
-        this.decoder = new SnapshotDecoder(new SnapshotHeader(clusterId, metadata), this::accept);
+        this.decoder = new SnapshotDecoder(new SnapshotHeader(incarnationId, metadata), this::accept);
         clear(Bucket.META); // first, because it has the consistent index
         EnumSet.complementOf(EnumSet.of(Bucket.KEY, Bucket.META)).forEach(this::clear);
         this.resumeAfter = newestRevision(backend);

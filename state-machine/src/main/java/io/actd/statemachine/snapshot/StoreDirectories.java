@@ -198,11 +198,11 @@ public final class StoreDirectories {
      * pending store if that is possible, and otherwise replaces it with an empty one. The pending store must be closed.
      * Blocking I/O.
      */
-    public SnapshotRestorer newRestorer(long clusterId, SnapshotMetadata metadata) {
+    public SnapshotRestorer newRestorer(long incarnationId, SnapshotMetadata metadata) {
         // If a name were ahead of its store, a later snapshot could get the name of the store in use.
         if (pendingIndex != 0 && pendingIndex <= metadata.index()) {
             try {
-                return openPending(clusterId, metadata);
+                return openPending(incarnationId, metadata);
             } catch (UncheckedIOException e) {
                 LOG.warn("failed to read store {}; receiving the whole snapshot again", nameOf(pendingIndex), e);
             }
@@ -210,13 +210,13 @@ public final class StoreDirectories {
         deletePendingUpTo(Long.MAX_VALUE);
         delete(nameOf(metadata.index()));
         pendingIndex = metadata.index();
-        return openPending(clusterId, metadata);
+        return openPending(incarnationId, metadata);
     }
 
-    private SnapshotRestorer openPending(long clusterId, SnapshotMetadata metadata) {
+    private SnapshotRestorer openPending(long incarnationId, SnapshotMetadata metadata) {
         var backend = open(nameOf(pendingIndex)).backend();
         try {
-            return new SnapshotRestorer(backend, environment, clusterId, metadata);
+            return new SnapshotRestorer(backend, environment, incarnationId, metadata);
         } catch (Throwable e) {
             try (backend) {
                 throw e;

@@ -4,7 +4,7 @@
  * <pre>
  *   snapshot = header record* trailer    one byte stream, split into chunks regardless of record boundaries
  *   chunk    = bytes crc:u32             CRC-32C of the stream so far, which also detects a missing chunk
- *   header   = "actdcopy" version:u8 clusterId:u64 index:u64 term:u64 ids(voters) ids(learners)
+ *   header   = "actdcopy" version:u8 incarnationId:u64 index:u64 term:u64 ids(voters) ids(learners)
  *   ids      = count:u32 id:u64*
  *   record   = bucket:u8 keyBytes:u32 valueBytes:u32 key value      buckets and keys ascending
  *            | 0xff:u8 keyBytes:u32 8:u32 key valueBytes:u32 crc:u32   a revision that the receiver already has

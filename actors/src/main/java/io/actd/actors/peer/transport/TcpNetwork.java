@@ -193,7 +193,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
         var system = guardian.getSystem();
 
         var hello = Hello.newBuilder()
-                .setIncarnationId(self.clusterId())
+                .setIncarnationId(self.incarnationId())
                 .setMemberId(self.memberId())
                 .setProcessId(processId)
                 .setArteryUrl(cluster.arteryUrl)

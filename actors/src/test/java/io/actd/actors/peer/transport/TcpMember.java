@@ -87,12 +87,12 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
     private final boolean withCluster;
     private volatile Reachability reachability = Reachability.NONE;
 
-    TcpMember(long clusterId, long memberId, String url, boolean withCluster) {
-        this(clusterId, memberId, url, withCluster, url);
+    TcpMember(long incarnationId, long memberId, String url, boolean withCluster) {
+        this(incarnationId, memberId, url, withCluster, url);
     }
 
-    TcpMember(long clusterId, long memberId, String url, boolean withCluster, String firstArteryUrl) {
-        this.self = new PeerIdentity(clusterId, memberId);
+    TcpMember(long incarnationId, long memberId, String url, boolean withCluster, String firstArteryUrl) {
+        this.self = new PeerIdentity(incarnationId, memberId);
         this.url = url;
         this.withCluster = withCluster;
         cluster = withCluster
@@ -146,7 +146,7 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
     /** Stops this member and starts it again at the same address. */
     TcpMember restart() {
         close();
-        return new TcpMember(self.clusterId(), self.memberId(), url, withCluster);
+        return new TcpMember(self.incarnationId(), self.memberId(), url, withCluster);
     }
 
     /** Gives each member the addresses of all. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * state, so neither a leader change nor a restart changes a key.
  *
  * <p>It has one probe and one write at a time, and repeats a failed read or write after the next probe. Of its keys it keeps
- * only numbers and parsed values. Confined to the {@link HealthChecker}, which passes its events back to it.
+ * only numbers and parsed values. Confined to the {@link ServiceChecker}, which passes its events back to it.
  */
 final class Check {
     sealed interface Event {}
@@ -41,7 +41,7 @@ final class Check {
     /** The shortest delay of the first probe, so that rewriting a definition cannot start probes at any rate. */
     private static final long SETTLE_MILLIS = 100;
 
-    private final HealthChecker checker;
+    private final ServiceChecker checker;
     private final ByteString id;
     private final CheckStore store;
     private final Dependencies dependencies;
@@ -60,7 +60,7 @@ final class Check {
     private boolean writing;
     private boolean writeFailed;
 
-    Check(HealthChecker checker, ByteString id, KeyValue source, CheckStore store, Dependencies dependencies) {
+    Check(ServiceChecker checker, ByteString id, KeyValue source, CheckStore store, Dependencies dependencies) {
         this.checker = checker;
         this.id = id;
         this.store = store;

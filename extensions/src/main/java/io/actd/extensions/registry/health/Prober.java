@@ -31,7 +31,7 @@ import javax.net.ssl.SSLException;
  */
 final class Prober implements AutoCloseable {
     /** As many as there can be checks, so that slow names do not fail the others. */
-    private static final int MAX_LOOKUPS = HealthChecker.MAX_CHECKS;
+    private static final int MAX_LOOKUPS = ServiceChecker.MAX_CHECKS;
 
     private final List<Network> allowed;
     private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(

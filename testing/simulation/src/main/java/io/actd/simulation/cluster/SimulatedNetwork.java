@@ -265,7 +265,7 @@ public final class SimulatedNetwork {
             if (endpoint == null || !endpoint.process.isAlive())
                 return true; // a process may start before the message arrives
             var other = endpoint.transport;
-            return other.self.clusterId() == self.clusterId() && (dials(other) || other.dials(this));
+            return other.self.incarnationId() == self.incarnationId() && (dials(other) || other.dials(this));
         }
 
         private boolean dials(Transport other) {

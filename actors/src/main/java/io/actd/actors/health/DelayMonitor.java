@@ -28,7 +28,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * <p>It has a thread of its own, so that it measures the CPU time that the process gets, and not the work that a leader
  * has. On failure: restarted, and measures anew.
  */
-public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.Command> {
+public final class DelayMonitor extends AbstractMatchingBehavior<DelayMonitor.Command> {
     /** The fractions of its multiples are spread evenly, even over a few samples. */
     private static final double GOLDEN_RATIO = 1.6180339887;
 
@@ -63,10 +63,10 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     /** Creates the behavior, which must run on {@code actd.health-dispatcher}. */
     public static Behavior<Command> create(Dependencies dependencies) {
         return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new HealthMonitor(context, timers, dependencies)));
+                context -> Behaviors.withTimers(timers -> new DelayMonitor(context, timers, dependencies)));
     }
 
-    private HealthMonitor(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
+    private DelayMonitor(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
         super(context);
         this.timers = timers;
         this.dependencies = dependencies;

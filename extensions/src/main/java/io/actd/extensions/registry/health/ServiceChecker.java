@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>On failure: restarted, and continues from the stored state.
  */
-public final class HealthChecker {
+public final class ServiceChecker {
     private sealed interface Command {}
 
     private record Tick() implements Command {}
@@ -104,15 +104,15 @@ public final class HealthChecker {
         var prober = new Prober(allowed);
         system.getWhenTerminated().thenRun(prober::close);
         var clock = environment.clock();
-        var warnings = new RateLimitedLogger(LoggerFactory.getLogger(HealthChecker.class), clock);
+        var warnings = new RateLimitedLogger(LoggerFactory.getLogger(ServiceChecker.class), clock);
         var dependencies = new Check.Dependencies(prober, clock, new CheckMeters(metrics), warnings);
         var prefix = ByteString.copyFromUtf8(servicePrefix);
         Behavior<Command> behavior = Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new HealthChecker(context.getSelf(), timers, client, prefix, dependencies).behavior()));
+                timers -> new ServiceChecker(context.getSelf(), timers, client, prefix, dependencies).behavior()));
 
         var actor = system.systemActorOf(
                 Supervision.restartSlowly(behavior, environment.failpoints()),
-                "health-checker",
+                "service-checker",
                 DispatcherSelector.fromConfig("actd.registry-dispatcher"));
         CoordinatedShutdown.get(system).addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "health-checks", () -> {
             actor.tell(new Stop());
@@ -121,7 +121,7 @@ public final class HealthChecker {
         return actor;
     }
 
-    private HealthChecker(
+    private ServiceChecker(
             ActorRef<Command> self,
             TimerScheduler<Command> timers,
             LocalClient client,

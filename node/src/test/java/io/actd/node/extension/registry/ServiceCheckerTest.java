@@ -44,13 +44,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Health checks on one member that has authentication enabled. */
-class HealthCheckerTest {
+class ServiceCheckerTest {
     private static final AtomicBoolean FAIL_ONCE = new AtomicBoolean();
     private static CheckedMember member;
     private final HttpTarget target = new HttpTarget();
     private final String id = "web/" + target.address();
 
-    HealthCheckerTest() throws IOException {}
+    ServiceCheckerTest() throws IOException {}
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
@@ -59,7 +59,7 @@ class HealthCheckerTest {
         flags.put("service-prefix", "/svc/");
         flags.put("bcrypt-cost", "4");
         var failpoints = new Failpoints();
-        failpoints.arm("actor-health-checker", name -> {
+        failpoints.arm("actor-service-checker", name -> {
             if (FAIL_ONCE.getAndSet(false)) throw new IllegalStateException(name);
         });
         member = new CheckedMember(flags, failpoints);

@@ -37,7 +37,7 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * @param shutdown tells the watchers that the member is about to stop
  */
-record HealthService(RequestProcessor processor, Caller caller, BooleanSupplier serving, SharedKillSwitch shutdown)
+record GrpcHealthService(RequestProcessor processor, Caller caller, BooleanSupplier serving, SharedKillSwitch shutdown)
         implements Health {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -76,7 +76,7 @@ record HealthService(RequestProcessor processor, Caller caller, BooleanSupplier 
     }
 
     /** Fails on a manual learner so that clients avoid such a member. */
-    private record Report(Message request, HealthService health)
+    private record Report(Message request, GrpcHealthService health)
             implements Procedure, StreamOperation, SimpleOperation {
 
         @Override
@@ -108,7 +108,7 @@ record HealthService(RequestProcessor processor, Caller caller, BooleanSupplier 
             var statuses = namesService()
                     ? Source.single(ServingStatus.SERVICE_UNKNOWN)
                     : Source.tick(Duration.ZERO, POLL_INTERVAL, health)
-                            .map(HealthService::status)
+                            .map(GrpcHealthService::status)
                             .mapMaterializedValue(timer -> NotUsed.getInstance())
                             .via(health.shutdown.flow())
                             .concat(Source.single(ServingStatus.NOT_SERVING));
