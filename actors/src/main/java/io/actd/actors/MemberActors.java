@@ -42,6 +42,7 @@ import io.actd.actors.watch.WatchSettings;
 import io.actd.persistence.environment.DiskSpace;
 import io.actd.persistence.environment.Environment;
 import io.actd.protocol.peer.PeerProto;
+import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.RaftConfig;
 import io.actd.statemachine.cluster.ConfChanges;
 import java.util.List;
@@ -136,9 +137,9 @@ final class MemberActors {
                 LessorSettings.of(config.electionTimeout(), config.leaseCheckpointInterval(), config.requestTimeout());
         this.lessor =
                 spawnRestarting(Lessor.create(facade, facade, lessorSettings, environment.clock(), metrics), "lessor");
-        this.forwarder = spawnRestarting(
-                LeaderForwarder.create(facade, facade::promote, lessor, peers, config, environment.clock()),
-                "forwarder");
+        var forwarding =
+                new LeaderForwarder.Dependencies(facade, facade::promote, lessor, peers, config, environment.clock());
+        this.forwarder = spawnRestarting(LeaderForwarder.create(forwarding), "forwarder");
         spawnRestarting(AutoCompactor.create(facade, config, environment), "auto-compactor");
         this.flusher = spawnCritical(storeFlusher(), "store-flusher", StoreFlusher.DISPATCHER);
         var snapshots = new SnapshotDependencies(
@@ -157,12 +158,9 @@ final class MemberActors {
                 RaftNode.create(raftNodeDependencies(snapshots, walReader)),
                 "raft-node",
                 DispatcherSelector.fromConfig("actd.raft-dispatcher"));
-        this.queries = new PeerQueries(
-                identity.memberId(),
-                peers,
-                context.getSystem(),
-                environment.clock().nanoTime());
-        this.statuses = new StatusExchange(facade, config, queries);
+        this.queries = new PeerQueries(identity.memberId(), peers, context.getSystem());
+        this.statuses =
+                new StatusExchange(facade, config, queries, context.getSystem().executionContext());
         facade.attach(this); // it may use only the fields that are set by now
         var checks = new CorruptionChecker.Dependencies(facade, peers, environment.clock(), config.corruptionChecks());
         this.corruptionChecker =
@@ -321,9 +319,10 @@ final class MemberActors {
         if (!announcesLeaving) return;
         var body = PeerProto.Leaving.newBuilder();
         facade.listener().onEvent(new MemberEvent.Leaving(body));
+        var leaving = Envelope.newBuilder().setLeaving(body);
         for (var other : files.machine().view().members().all()) {
             if (other.getID() != identity.memberId()) {
-                peers.send(new PeerMessage.Leaving(identity.memberId(), other.getID(), body.build()));
+                peers.send(new PeerMessage.Protobuf(identity.memberId(), other.getID(), leaving));
             }
         }
     }

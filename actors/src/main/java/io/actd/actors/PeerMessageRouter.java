@@ -55,33 +55,36 @@ final class PeerMessageRouter implements PeerListener {
                 connections.recordRaftMessage();
                 if (accepts(raft.message())) to.raftNode.tell(new RaftNode.Receive(raft.message()));
             }
-            case PeerMessage.LeaderRequest request -> to.forwarder.tell(new LeaderForwarder.PeerRequest(request));
-            case PeerMessage.LeaderResponse response -> to.forwarder.tell(new LeaderForwarder.PeerResponse(response));
-            case PeerMessage.LeaderBatch batch -> {
-                batch.requests().forEach(this::onMessage);
-                batch.responses().forEach(this::onMessage);
-            }
-            case PeerMessage.Leaving leaving -> {
-                member.listener().onEvent(new MemberEvent.PeerLeft(leaving.body()));
-                connections.recordShutdown(leaving.from());
-
-                to.raftNode.tell(new RaftNode.PeerLeft(leaving.from()));
-            }
-            case PeerMessage.ProposalsRejected failure -> to.raftNode.tell(new RaftNode.ProposalsRejected(failure));
-            case PeerMessage.RepeatedProposal repeated ->
-                to.raftNode.tell(new RaftNode.ProposalResent(repeated.proposal()));
-            case PeerMessage.Alive alive -> onAlive(alive.from(), alive.body(), to);
-
-            case PeerMessage.Query query -> member.queries().onQuery(query);
-            case PeerMessage.QueryResponse response -> member.queries().onResponse(response);
-            case PeerMessage.CorruptionCheck check -> to.corruptionChecker.tell(new CorruptionChecker.FromPeer(check));
-            case PeerMessage.RecordRequest request ->
-                requireNonNull(to.repairer).tell(new StoreRepairer.Requested(request));
-            case PeerMessage.RecordResponse response ->
-                requireNonNull(to.repairer).tell(new StoreRepairer.Received(response));
+            case PeerMessage.RepeatedProposal(var proposal) -> to.raftNode.tell(new RaftNode.ProposalResent(proposal));
             case PeerMessage.SnapshotChunk chunk -> to.receiver.tell(new SnapshotReceiver.Chunk(chunk));
-            case PeerMessage.SnapshotAck ack -> to.raftNode.tell(new RaftNode.SnapshotAcknowledged(ack));
+            case PeerMessage.Protobuf other -> route(other, to);
         }
+    }
+
+    private void route(PeerMessage.Protobuf message, MemberActors to) {
+        long peer = message.from();
+        var in = message.envelope();
+        switch (in.getBodyCase()) {
+            case ALIVE -> onAlive(peer, in.getAlive(), to);
+            case LEAVING -> onLeaving(peer, in.getLeaving(), to);
+            case PROPOSALS_REJECTED ->
+                to.raftNode.tell(new RaftNode.ProposalsRejected(in.getTerm(), in.getProposalsRejected()));
+            case SNAPSHOT_ACK -> to.raftNode.tell(new RaftNode.SnapshotAcknowledged(peer, in.getSnapshotAck()));
+            case LEADER_REQUEST, LEADER_RESPONSE, LEADER_BATCH ->
+                to.forwarder.tell(new LeaderForwarder.FromPeer(peer, in));
+            case HASH_REQUEST -> to.corruptionChecker.tell(new CorruptionChecker.Requested(peer, in.getHashRequest()));
+            case HASH_MISMATCH -> to.corruptionChecker.tell(new CorruptionChecker.Outvoted());
+            case RECORD_REQUEST -> requireNonNull(to.repairer).tell(new StoreRepairer.Requested(message));
+            case STATUS_REQUEST, REPORT_REQUEST -> to.queries.onRequest(message);
+            case STATUS_RESPONSE, REPORT_RESPONSE, HASH_RESPONSE, RECORD_RESPONSE -> to.queries.onResponse(message);
+            default -> throw new IllegalArgumentException("no actor handles " + in.getBodyCase());
+        }
+    }
+
+    private void onLeaving(long peer, PeerProto.Leaving leaving, MemberActors to) {
+        member.listener().onEvent(new MemberEvent.PeerLeft(leaving));
+        connections.recordShutdown(peer);
+        to.raftNode.tell(new RaftNode.PeerLeft(peer));
     }
 
     private void onAlive(long peer, PeerProto.Alive alive, MemberActors to) {

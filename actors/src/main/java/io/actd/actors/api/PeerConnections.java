@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which peers are connected to this member, and for how long without interruption. A peer counts as connected
- * while its messages keep arriving; an otherwise idle member periodically sends {@code PeerMessage.Alive}. Thread-safe.
+ * while its messages keep arriving; an otherwise idle member periodically sends {@code Alive}. Thread-safe.
  */
 public final class PeerConnections {
     /**

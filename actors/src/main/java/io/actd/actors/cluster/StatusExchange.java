@@ -9,11 +9,14 @@ import io.actd.actors.peer.PeerQueries;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.MemberStatus;
-import io.actd.protocol.peer.PeerProto;
+import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.protocol.peer.PeerProto.StatusResponse;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,22 +29,40 @@ public final class StatusExchange {
     private final MemberConfig.Reconfiguration config;
     private final PeerQueries queries;
     private final Duration timeout;
+    private final Executor executor;
 
-    /** Creates an exchange that answers queries from now on. */
-    public StatusExchange(MemberApi member, MemberConfig config, PeerQueries queries) {
+    /** Callers share one query to each peer. */
+    private final Map<Long, CompletionStage<MemberStatus>> shared = new ConcurrentHashMap<>();
+
+    /** Creates an exchange that answers queries from now on, and runs its callers' callbacks on the executor. */
+    public StatusExchange(MemberApi member, MemberConfig config, PeerQueries queries, Executor executor) {
         this.member = member;
         this.config = config.reconfiguration();
         this.queries = queries;
         this.timeout = config.electionTimeout(); // operators set it well above the round-trip time
-        queries.serve(PeerProto.StatusRequest.class, query -> CompletableFuture.completedStage(ownStatus()));
+        this.executor = executor;
+        queries.serve(Envelope.BodyCase.STATUS_REQUEST, request -> {
+            var status = ownStatus().setId(request.getStatusRequest().getId());
+            return CompletableFuture.completedStage(Envelope.newBuilder().setStatusResponse(status));
+        });
     }
 
     /** See {@link MemberApi#statusOf}. */
     public CompletionStage<MemberStatus> statusOf(long id) {
-        if (id == member.memberId()) return CompletableFuture.completedStage(reported(ownStatus()));
+        if (id == member.memberId())
+            return CompletableFuture.completedStage(reported(ownStatus().build()));
         if (!member.connections().isConnected(id)) return CompletableFuture.completedStage(unknown(id));
-        return queries.ask(id, PeerProto.StatusRequest.getDefaultInstance(), StatusResponse.class, timeout)
-                .thenApply(status -> status.map(StatusExchange::reported).orElseGet(() -> unknown(id)));
+        var query = shared.computeIfAbsent(id, this::ask);
+        return query.whenCompleteAsync((status, failure) -> shared.remove(id, query), executor);
+    }
+
+    private CompletionStage<MemberStatus> ask(long peer) {
+        var request = Envelope.newBuilder();
+        request.getStatusRequestBuilder().setId(member.nextRequestId());
+        return queries.ask(peer, request.build(), timeout)
+                .thenApply(response -> response.isEmpty()
+                        ? unknown(peer)
+                        : reported(response.get().getStatusResponse()));
     }
 
     /** Returns whether the member has supplied this status itself. */
@@ -49,7 +70,7 @@ public final class StatusExchange {
         return !status.getVersion().isEmpty();
     }
 
-    private StatusResponse ownStatus() {
+    private StatusResponse.Builder ownStatus() {
         var status = member.serviceStatus();
         var fault = status.fitness().find(Problem::isFault);
         return StatusResponse.newBuilder()
@@ -61,8 +82,7 @@ public final class StatusExchange {
                 .setAwaitsHandover(status.awaitsHandover())
                 .setProblem(describe(status.fitness(), fault))
                 .setDegraded(fault != null && fault.isSlowness())
-                .setManaged(config.autoJoin())
-                .build();
+                .setManaged(config.autoJoin());
     }
 
     /**

@@ -5,10 +5,7 @@ import io.actd.actors.corruption.HashComparison.Equal;
 import io.actd.actors.corruption.HashComparison.Undecided;
 import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.peer.PeerMessage.CorruptionCheck;
-import io.actd.actors.peer.PeerMessage.HashMismatch;
-import io.actd.actors.peer.PeerMessage.HashRequest;
-import io.actd.actors.peer.PeerMessage.HashResponse;
+import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.persistence.environment.Clock;
@@ -16,6 +13,10 @@ import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;
 import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.peer.PeerProto.Envelope;
+import io.actd.protocol.peer.PeerProto.HashMismatch;
+import io.actd.protocol.peer.PeerProto.HashRequest;
+import io.actd.protocol.peer.PeerProto.HashResponse;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * {@link HashResponder} computes this member's, and {@link RevisionComparison} compares their revisions. A store that differs from
  * the majority is marked as corrupt, and Raft has it replaced.
  *
- * <p>Senders: peers send {@link FromPeer} and {@link Revisions}, and the guardian sends {@link CheckBeforeServing}.
+ * <p>Senders: peers send {@link Requested}, {@link Outvoted} and {@link Revisions}, and the guardian sends {@link CheckBeforeServing}.
  *
  * <p>Limits: one request per member, one comparison and one hash at a time. Hashing uses a tenth of a thread, and more
  * only while a member waits for the result before it serves clients. It blocks, so the actor runs on the dispatcher for
@@ -55,8 +56,11 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
     /** Messages to the checker. */
     public sealed interface Command {}
 
-    /** A peer's message about its own store or this member's. */
-    public record FromPeer(CorruptionCheck message) implements Command {}
+    /** A peer asks for the hash of this member's store. */
+    public record Requested(long peer, HashRequest request) implements Command {}
+
+    /** A peer has found that this member's store differs from those of a majority. */
+    public record Outvoted() implements Command {}
 
     /** A follower's revision after some recent entries, by their index. */
     public record Revisions(long peer, Map<Long, Long> byIndex) implements Command {}
@@ -109,8 +113,8 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
         super(context, timers);
         this.dependencies = dependencies;
         this.member = dependencies.member();
-        this.collector = new HashCollector(member, dependencies.peers(), dependencies.clock());
-        this.responder = new HashResponder(member, dependencies.clock(), this::send);
+        this.collector = new HashCollector(member, dependencies.clock());
+        this.responder = new HashResponder(member, dependencies.clock(), this::respond);
         repeat(Tick.COMPARE_STORES, dependencies.checks().periodicInterval());
         repeat(Tick.COMPARE_COMPACTIONS, dependencies.checks().compactHashInterval());
     }
@@ -122,9 +126,8 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
     @Override
     public Behavior<Command> onMessage(Command command) {
         switch (command) {
-            case FromPeer(HashRequest request) -> onHashRequest(request);
-            case FromPeer(HashResponse response) -> onHashResponse(response);
-            case FromPeer(HashMismatch mismatch) -> markCorrupt();
+            case Requested(long peer, var request) -> onHashRequest(peer, request);
+            case Outvoted() -> markCorrupt();
             case Revisions reported -> onRevisions(reported);
             case CheckBeforeServing check -> onCheckBeforeServing(check);
             case Tick.COMPARE_STORES -> compareStores();
@@ -138,23 +141,23 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
     /** If the checker fails, the member serves clients as it would without the check. */
     @Override
     public Behavior<Command> onSignal(Signal signal) {
+        collector.stop();
         if (signal instanceof PreRestart) completeInitialCheck(true);
         return this;
     }
 
-    private void onHashRequest(HashRequest request) {
-        responder.add(request);
+    private void onHashRequest(long requester, HashRequest request) {
+        responder.add(requester, request);
         poll();
     }
 
-    private void send(HashResponse response) {
-        if (response.to() == member.memberId()) onHashResponse(response);
-        else dependencies.peers().send(response);
+    private void respond(long requester, HashResponse response) {
+        if (requester == member.memberId()) collector.record(requester, response);
+        else send(requester, Envelope.newBuilder().setHashResponse(response));
     }
 
-    private void onHashResponse(HashResponse response) {
-        collector.onResponse(response);
-        concludeIfComplete();
+    private void send(long peer, Envelope.Builder envelope) {
+        dependencies.peers().send(new PeerMessage.Protobuf(member.memberId(), peer, envelope));
     }
 
     private void onCheckBeforeServing(CheckBeforeServing check) {
@@ -182,13 +185,20 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
 
     /** Starts a comparison; returns false if that is not possible now. */
     private boolean compare(long revision, long compactedRevision, boolean urgent) {
-        if (!collector.start(revision, compactedRevision, urgent)) return false;
-        onHashRequest(new HashRequest(member.memberId(), member.memberId(), revision, compactedRevision, urgent));
+        var request = HashRequest.newBuilder()
+                .setRevision(revision)
+                .setCompactedRevision(compactedRevision)
+                .setUrgent(urgent)
+                .build();
+        var self = getContext().getSelf();
+        if (!collector.start(request, () -> self.tell(Tick.POLL))) return false;
+        responder.add(member.memberId(), request);
+        self.tell(Tick.POLL);
         return true;
     }
 
     private void concludeIfComplete() {
-        var comparison = collector.pollCompleted();
+        var comparison = collector.poll();
         if (comparison == null) return;
         responder.cancel(member.memberId());
         switch (comparison.verdict()) {
@@ -221,11 +231,12 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
     }
 
     private void onOutvoted(Set<Long> members, String evidence) {
-        long revision = member.state().store().revision();
+        var mismatch =
+                HashMismatch.newBuilder().setRevision(member.state().store().revision());
         for (long corrupt : members) {
             log.error("the data of member {} is corrupt; {}", MemberIds.hex(corrupt), evidence);
             if (corrupt == member.memberId()) markCorrupt();
-            else dependencies.peers().send(new HashMismatch(member.memberId(), corrupt, revision));
+            else send(corrupt, Envelope.newBuilder().setHashMismatch(mismatch));
         }
     }
 
@@ -269,7 +280,6 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
     }
 
     private void poll() {
-        collector.poll(initialCheck != null);
         responder.poll();
         if (responder.isHashing() && !timers.isTimerActive(Tick.HASH_STEP))
             getContext().getSelf().tell(Tick.HASH_STEP);

@@ -1,36 +1,36 @@
 package io.actd.actors.corruption;
 
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.peer.PeerMessage.HashRequest;
-import io.actd.actors.peer.PeerMessage.HashResponse;
-import io.actd.actors.peer.PeerTransport;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.peer.PeerProto.Envelope;
+import io.actd.protocol.peer.PeerProto.HashRequest;
+import io.actd.protocol.peer.PeerProto.HashResponse;
 import java.time.Duration;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one {@link HashComparison} at a time: requests the peers' hashes, repeats the requests, and gives up on peers that
- * do not respond. Confined to the {@link CorruptionChecker}.
+ * Runs one {@link HashComparison} at a time. It asks the peers for their hashes, and gives up on those that are not
+ * connected. Confined to the {@link CorruptionChecker}.
  */
 final class HashCollector {
-    private static final long RESEND_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final Duration RESEND_INTERVAL = Duration.ofSeconds(1);
 
     /** How long to wait for disconnected peers while no hash has a majority. */
     private static final long CONNECT_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final MemberApi member;
-    private final PeerTransport peers;
     private final Clock clock;
+    private final Map<Long, CompletableFuture<Optional<Envelope>>> queries = new TreeMap<>();
     private @Nullable HashComparison comparison;
     private long startedNanos;
-    private long sentNanos;
 
-    HashCollector(MemberApi member, PeerTransport peers, Clock clock) {
+    HashCollector(MemberApi member, Clock clock) {
         this.member = member;
-
-        this.peers = peers;
         this.clock = clock;
     }
 
@@ -41,68 +41,60 @@ final class HashCollector {
     /**
      * Starts a comparison and requests the peers' hashes; the caller supplies this member's. Returns false if a
      * comparison is running, the store is marked corrupt, or there is no peer.
+     *
+     * @param onResponse runs on any thread when {@link #poll} has a result to record
      */
-    boolean start(long revision, long compactedRevision, boolean urgent) {
+    boolean start(HashRequest request, Runnable onResponse) {
         var state = member.state();
+        long self = member.memberId();
         // Replicas cannot decide the result, so a starting member does not wait for them.
         var all = state.members().all().stream()
                 .map(Member::getID)
                 .filter(id ->
-                        !urgent || id == member.memberId() || !state.members().isReplica(id))
-                .collect(Collectors.toSet());
+                        !request.getUrgent() || id == self || !state.members().isReplica(id))
+                .toList();
         if (all.size() <= 1 || comparison != null || state.isCorrupt()) return false;
-        comparison = new HashComparison(
-                member.memberId(),
-                revision,
-                compactedRevision,
-                state.membership().voters(),
-                all);
+        var voters = state.membership().voters();
+        comparison = new HashComparison(self, request.getRevision(), request.getCompactedRevision(), voters, all);
         startedNanos = clock.nanoTime();
-        sendRequests(comparison, urgent);
+        var envelope = Envelope.newBuilder().setHashRequest(request).build();
+        for (long peer : all) {
+            if (peer != self)
+                queries.put(
+                        peer, member.queries().askRepeatedly(peer, envelope, HashResponder.TIMEOUT, RESEND_INTERVAL));
+        }
+        queries.values().forEach(query -> query.thenRun(onResponse));
         return true;
     }
 
-    /** Records a member's hash, unless it belongs to another comparison. */
-    void onResponse(HashResponse response) {
-        var body = response.body();
-        if (comparison == null || !comparison.isAt(body.getRevision(), body.getCompactedRevision())) return;
-        if (body.hasHash()) comparison.recordHash(response.from(), body.getHash());
-        else comparison.recordUnavailable(response.from());
-    }
-
-    /** Handles timeouts, and repeats the requests that are due. */
-    void poll(boolean urgent) {
+    /** Records a member's hash, or that it has none. */
+    void record(long from, HashResponse response) {
         if (comparison == null) return;
-        dropUnresponsive(comparison);
-        if (clock.nanoTime() - sentNanos > RESEND_NANOS) sendRequests(comparison, urgent);
+        if (response.hasHash()) comparison.recordHash(from, response.getHash());
+        else comparison.recordUnavailable(from);
     }
 
-    /** Removes and returns the comparison once it awaits no more hashes; null otherwise. */
+    /** Records the peers' responses. Removes and returns the comparison once it is complete; null otherwise. */
     @Nullable
-    HashComparison pollCompleted() {
-        var completed = comparison;
-        if (completed == null || !completed.awaited().isEmpty()) return null;
-        comparison = null;
-        return completed;
-    }
-
-    private void sendRequests(HashComparison running, boolean urgent) {
-        sentNanos = clock.nanoTime();
-        long self = member.memberId();
-        for (long peer : running.awaited()) {
-            if (peer != self)
-                peers.send(new HashRequest(self, peer, running.revision, running.compactedRevision, urgent));
-        }
-    }
-
-    private void dropUnresponsive(HashComparison running) {
-        long elapsedNanos = clock.nanoTime() - startedNanos;
+    HashComparison poll() {
+        var running = comparison;
+        if (running == null) return null;
         // A peer that is not connected yet may still decide the vote.
-        if (!running.hasMajority() && elapsedNanos < CONNECT_TIMEOUT_NANOS) return;
-        boolean timedOut = elapsedNanos > HashResponder.TIMEOUT_NANOS;
-        for (long peer : running.awaited()) {
-            if (peer == member.memberId()) continue;
-            if (timedOut || !member.connections().isConnected(peer)) running.recordUnavailable(peer);
-        }
+        boolean awaitsAll = !running.hasMajority() && clock.nanoTime() - startedNanos < CONNECT_TIMEOUT_NANOS;
+        queries.forEach((peer, query) -> {
+            if (!awaitsAll && !member.connections().isConnected(peer)) query.complete(Optional.empty());
+            if (query.isDone())
+                record(peer, query.join().orElse(Envelope.getDefaultInstance()).getHashResponse());
+        });
+        if (!running.awaited().isEmpty()) return null;
+        stop();
+        return running;
+    }
+
+    /** Ends the comparison and its queries. */
+    void stop() {
+        queries.values().forEach(query -> query.cancel(false));
+        queries.clear();
+        comparison = null;
     }
 }

@@ -44,10 +44,6 @@ final class HashComparison {
         this.awaited = new TreeSet<>(members);
     }
 
-    boolean isAt(long atRevision, long compacted) {
-        return atRevision == revision && compacted == compactedRevision;
-    }
-
     /** The members whose hash is not known yet. */
     Set<Long> awaited() {
         return Set.copyOf(awaited);

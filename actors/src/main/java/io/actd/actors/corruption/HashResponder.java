@@ -1,19 +1,18 @@
 package io.actd.actors.corruption;
 
 import io.actd.actors.api.ReadApi;
-import io.actd.actors.peer.PeerMessage.HashRequest;
-import io.actd.actors.peer.PeerMessage.HashResponse;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.mvcc.compaction.IncrementalHash;
-import io.actd.protocol.peer.PeerProto;
+import io.actd.protocol.peer.PeerProto.HashRequest;
+import io.actd.protocol.peer.PeerProto.HashResponse;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,15 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class HashResponder {
     /** How long a hash request may stay pending; hashing the largest store takes less. */
-    static final long TIMEOUT_NANOS = Duration.ofMinutes(10).toNanos();
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private record Run(HashRequest request, IncrementalHash hash) {}
 
-    private record Pending(HashRequest request, long receivedNanos) {}
+    private record Pending(long requester, HashRequest request, long receivedNanos) {}
 
     private final ReadApi member;
     private final Clock clock;
-    private final Consumer<HashResponse> send;
+    private final BiConsumer<Long, HashResponse> send;
 
     /** The latest request of each member, including this one, by member ID. */
     private final Map<Long, Pending> requests = new HashMap<>();
@@ -38,15 +37,15 @@ final class HashResponder {
     /** One hash is computed at a time. */
     private @Nullable Run run;
 
-    /** @param send delivers a response; it may call back into this object */
-    HashResponder(ReadApi member, Clock clock, Consumer<HashResponse> send) {
+    /** @param send delivers a response to the member with that ID */
+    HashResponder(ReadApi member, Clock clock, BiConsumer<Long, HashResponse> send) {
         this.member = member;
         this.clock = clock;
         this.send = send;
     }
 
-    void add(HashRequest request) {
-        requests.put(request.from(), new Pending(request, clock.nanoTime()));
+    void add(long requester, HashRequest request) {
+        requests.put(requester, new Pending(requester, request, clock.nanoTime()));
     }
 
     void cancel(long requester) {
@@ -59,7 +58,7 @@ final class HashResponder {
 
     /** Returns whether a requester serves no clients until it has its response. */
     boolean isUrgent() {
-        return requests.values().stream().anyMatch(pending -> pending.request().urgent());
+        return requests.values().stream().anyMatch(pending -> pending.request().getUrgent());
     }
 
     /** Returns whether {@link #step} has work to do. */
@@ -71,20 +70,22 @@ final class HashResponder {
     void poll() {
         for (var pending : List.copyOf(requests.values())) {
             var request = pending.request();
-            boolean timedOut = clock.nanoTime() - pending.receivedNanos() > TIMEOUT_NANOS;
+            boolean timedOut = clock.nanoTime() - pending.receivedNanos() > TIMEOUT.toNanos();
             var store = member.state().store();
             var recorded = store.compactor()
-                    .hashAt(request.revision())
-                    .filter(hash -> hash.compactRevision() == request.compactedRevision());
+                    .hashAt(request.getRevision())
+                    .filter(hash -> hash.compactRevision() == request.getCompactedRevision());
             // A compaction to exactly the requested revision records the hash when it finishes.
             long compacted = store.compactedRevision();
-            boolean lost = compacted > request.compactedRevision() && compacted != request.revision();
+            boolean lost = compacted > request.getCompactedRevision() && compacted != request.getRevision();
             if (recorded.isPresent())
-                respond(request, OptionalInt.of(recorded.get().hash()));
+                respond(pending, OptionalInt.of(recorded.get().hash()));
             else if (lost || timedOut || member.serviceStatus().storeFault() != null)
-                respond(request, OptionalInt.empty());
-            else if (run == null && compacted == request.compactedRevision() && store.revision() >= request.revision())
-                run = new Run(request, store.compactor().incrementalHash(request.revision(), compacted));
+                respond(pending, OptionalInt.empty());
+            else if (run == null
+                    && compacted == request.getCompactedRevision()
+                    && store.revision() >= request.getRevision())
+                run = new Run(request, store.compactor().incrementalHash(request.getRevision(), compacted));
         }
     }
 
@@ -106,22 +107,23 @@ final class HashResponder {
         if (hash.isEmpty()) return;
         for (var pending : List.copyOf(requests.values())) {
             var request = pending.request();
-            if (request.revision() == current.request().revision()
-                    && request.compactedRevision() == current.request().compactedRevision()) respond(request, hash);
+            if (request.getRevision() == current.request().getRevision()
+                    && request.getCompactedRevision() == current.request().getCompactedRevision())
+                respond(pending, hash);
         }
     }
 
     /** Responds to all requests that the hash is unavailable. */
     void failAll() {
-        for (var pending : List.copyOf(requests.values())) respond(pending.request(), OptionalInt.empty());
+        for (var pending : List.copyOf(requests.values())) respond(pending, OptionalInt.empty());
     }
 
-    private void respond(HashRequest request, OptionalInt hash) {
-        requests.remove(request.from());
-        var body = PeerProto.HashResponse.newBuilder()
-                .setRevision(request.revision())
-                .setCompactedRevision(request.compactedRevision());
-        hash.ifPresent(body::setHash);
-        send.accept(new HashResponse(member.memberId(), request.from(), body.build()));
+    private void respond(Pending pending, OptionalInt hash) {
+        requests.remove(pending.requester());
+        var response = HashResponse.newBuilder()
+                .setRevision(pending.request().getRevision())
+                .setCompactedRevision(pending.request().getCompactedRevision());
+        hash.ifPresent(response::setHash);
+        send.accept(pending.requester(), response.build());
     }
 }

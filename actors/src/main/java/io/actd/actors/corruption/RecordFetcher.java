@@ -21,6 +21,7 @@ import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.peer.PeerProto;
+import io.actd.protocol.peer.PeerProto.Envelope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +38,7 @@ import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Fetches the damaged records of one store from the peers, whatever their role. It asks one connected peer at a time for one batch of
- * records. A copy counts whenever it arrives, because the backend verifies it. Confined to the {@link StoreRepairer}.
+ * records. A copy counts even if it arrives after its batch has ended, because the backend verifies it. Confined to the {@link StoreRepairer}.
  */
 final class RecordFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(RecordFetcher.class);
@@ -49,6 +51,9 @@ final class RecordFetcher {
 
     /** Over a live connection, the bytes get this many times as long before the request is repeated. A peer may also never respond. */
     private static final int LIVE_CONNECTION_FACTOR = 10;
+
+    /** A late response is still accepted for this long after the request may have been repeated. */
+    private static final Duration LATE_RESPONSE_TIMEOUT = Duration.ofMinutes(10);
 
     private static final int MIN_ATTEMPTS = 3;
 
@@ -63,6 +68,7 @@ final class RecordFetcher {
     private final MvccStore store;
     private final Clock clock;
     private final Duration electionTimeout;
+    private final ActorRef<StoreRepairer.Command> repairer;
 
     /** When each record that could not be fetched is tried again. */
     private final Map<DamagedRecord, Retry> retries = new HashMap<>();
@@ -84,21 +90,21 @@ final class RecordFetcher {
     /** The peer that has supplied the last copy. It is asked first. */
     private long lastSource;
 
-    RecordFetcher(MemberApi member, PeerTransport peers, MvccStore store, Clock clock, Duration electionTimeout) {
-        this.member = member;
-        this.peers = peers;
+    RecordFetcher(StoreRepairer.Dependencies dependencies, MvccStore store, ActorRef<StoreRepairer.Command> repairer) {
+        this.member = dependencies.member();
+        this.peers = dependencies.peers();
         this.store = store;
-        this.clock = clock;
-        this.electionTimeout = electionTimeout;
-        this.batchId = member.nextRequestId();
+        this.clock = dependencies.environment().clock();
+        this.electionTimeout = dependencies.electionTimeout();
+        this.repairer = repairer;
     }
 
     /** Returns the response to a peer's request. Even a corrupt store supplies the records that it can read. Blocking I/O. */
-    static PeerMessage respond(PeerMessage.RecordRequest request, MvccStore store) {
-        var response =
-                PeerProto.RecordResponse.newBuilder().setId(request.body().getId());
+    static PeerMessage respond(PeerMessage.Protobuf message, MvccStore store) {
+        var request = message.envelope().getRecordRequest();
+        var response = PeerProto.RecordResponse.newBuilder().setId(request.getId());
         long bytes = 0;
-        for (var key : Iterables.limit(request.body().getKeysList(), BATCH_RECORDS)) {
+        for (var key : Iterables.limit(request.getKeysList(), BATCH_RECORDS)) {
             var value = bytes < BATCH_BYTES ? readIfIntact(store, key.toByteArray()) : null;
             if (value == null) {
                 if (isAbsent(store, key.toByteArray()))
@@ -108,7 +114,7 @@ final class RecordFetcher {
             response.addCopiesBuilder().setKey(key).setValue(UnsafeByteOperations.unsafeWrap(value));
             bytes += value.length;
         }
-        return new PeerMessage.RecordResponse(request.to(), request.from(), response.build());
+        return message.reply(Envelope.newBuilder().setRecordResponse(response));
     }
 
     private static boolean isAbsent(MvccStore store, byte[] key) {
@@ -157,8 +163,12 @@ final class RecordFetcher {
     }
 
     private boolean isOverdue(int factor) {
+        return clock.nanoTime() - askedNanos >= allowedNanos(factor);
+    }
+
+    private long allowedNanos(int factor) {
         long bytes = batch.stream().mapToLong(record -> record.valueBytes).sum();
-        return clock.nanoTime() - askedNanos >= electionTimeout.toNanos() + factor * NANOS_PER_BYTE * bytes;
+        return electionTimeout.toNanos() + factor * NANOS_PER_BYTE * bytes;
     }
 
     /** A repeated request would put a second copy on a link that is still busy with the first. */
@@ -173,7 +183,7 @@ final class RecordFetcher {
     }
 
     private void beginBatch() {
-        batchId++;
+        batchId = member.nextRequestId();
         asked.clear();
         responded.clear();
         absent.clear();
@@ -200,25 +210,29 @@ final class RecordFetcher {
         asked.add(peer);
         var request = PeerProto.RecordRequest.newBuilder().setId(batchId);
         for (var record : batch) request.addKeys(ByteString.copyFrom(record.key));
-        peers.send(new PeerMessage.RecordRequest(member.memberId(), peer, request.build()));
+        var envelope = Envelope.newBuilder().setRecordRequest(request).build();
+        var timeout = LATE_RESPONSE_TIMEOUT.plusNanos(allowedNanos(LIVE_CONNECTION_FACTOR));
+        member.queries().ask(peer, envelope, timeout).thenAccept(response -> {
+            response.ifPresent(in -> repairer.tell(new StoreRepairer.Received(peer, in.getRecordResponse())));
+        });
     }
 
     /** Stores the copies, and returns the number of records that they have repaired. Blocking I/O. */
-    int onResponse(PeerMessage.RecordResponse response) {
+    int onResponse(long peer, PeerProto.RecordResponse response) {
         var copies = new WriteBatch();
-        for (var copy : response.body().getCopiesList()) {
+        for (var copy : response.getCopiesList()) {
             if (copy.getValue().isEmpty()) absent.add(copy.getKey());
             else
                 copies.put(
                         Bucket.KEY, copy.getKey().toByteArray(), copy.getValue().toByteArray());
         }
         int repaired = store.backend().stored().repair(copies);
-        if (response.body().getId() == batchId) responded.add(response.from());
+        if (response.getId() == batchId) responded.add(peer);
         if (repaired == 0) return 0;
-        lastSource = response.from();
+        lastSource = peer;
         LOG.atInfo()
                 .addKeyValue("records", repaired)
-                .addKeyValue("bytes", response.body().getSerializedSize())
+                .addKeyValue("bytes", response.getSerializedSize())
                 .addKeyValue("remote-peer-id", MemberIds.hex(lastSource))
                 .log("repaired damaged records with the copies of a peer");
         member.listener().onEvent(new MemberEvent.RecordsRepaired(repaired, lastSource));

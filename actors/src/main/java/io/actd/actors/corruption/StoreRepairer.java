@@ -15,6 +15,7 @@ import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.StoreDamage;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.protocol.peer.PeerProto;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -60,10 +61,10 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
     }
 
     /** A peer asks for records. */
-    public record Requested(PeerMessage.RecordRequest request) implements Command {}
+    public record Requested(PeerMessage.Protobuf request) implements Command {}
 
     /** A peer has responded to this member's request for records. */
-    public record Received(PeerMessage.RecordResponse response) implements Command {}
+    record Received(long peer, PeerProto.RecordResponse response) implements Command {}
 
     private enum ReportDamage implements Command {
         INSTANCE
@@ -109,8 +110,7 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
         this.member = dependencies.member();
         this.store = member.state().store();
         this.damage = store.damage();
-        this.fetcher = new RecordFetcher(
-                member, dependencies.peers(), store, environment.clock(), dependencies.electionTimeout());
+        this.fetcher = new RecordFetcher(dependencies, store, context.getSelf());
         this.scrubber = context.spawn(
                 Supervision.restartSlowly(Scrubber.create(store, environment), environment.failpoints()),
                 "scrubber-" + Long.toUnsignedString(member.nextRequestId()),
@@ -128,7 +128,7 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
             switch (command) {
                 case Check check -> check();
                 case Requested(var request) -> dependencies.peers().send(RecordFetcher.respond(request, store));
-                case Received(var response) -> onReceived(response);
+                case Received(long peer, var response) -> onReceived(peer, response);
 
                 case ReportDamage due -> reportDamage();
             }
@@ -167,8 +167,8 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
         fetcher.poll();
     }
 
-    private void onReceived(PeerMessage.RecordResponse response) {
-        if (fetcher.onResponse(response) > 1) scrubber.tell(Scrubber.Command.SCRUB_SOON);
+    private void onReceived(long peer, PeerProto.RecordResponse response) {
+        if (fetcher.onResponse(peer, response) > 1) scrubber.tell(Scrubber.Command.SCRUB_SOON);
         check();
     }
 

@@ -1,19 +1,14 @@
 package io.actd.actors.forwarding;
 
-import com.google.common.collect.FluentIterable;
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.MessageLite;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.TransferReason;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.actors.peer.PeerMessage.LeaderRequest;
-import io.actd.actors.peer.PeerMessage.LeaderResponse;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.persistence.environment.Clock;
@@ -27,10 +22,12 @@ import io.actd.protocol.api.MemberListResponse;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.api.MoveLeaderResponse;
+import io.actd.protocol.peer.PeerProto.Envelope;
+import io.actd.protocol.peer.PeerProto.LeaderBatch;
+import io.actd.protocol.peer.PeerProto.LeaderRequest;
+import io.actd.protocol.peer.PeerProto.LeaderResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -49,8 +46,11 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * peers. Callers need not know the leader: a member that is not the leader rejects the request, which is then sent to
  * the next leader.
  *
- * <p>Senders: {@code MemberFacade} sends {@link Forward}, {@code PeerMessageRouter} sends {@link PeerRequest} and
- * {@link PeerResponse}, and the guardian sends {@link LeaderChanged}.
+ * <p>It tracks the requests itself, and not in {@code PeerQueries}, because a request belongs to no single peer. It
+ * waits while there is no leader, and moves on when the leader changes.
+ *
+ * <p>Senders: {@code MemberFacade} sends {@link Forward}, {@code PeerMessageRouter} sends {@link FromPeer},
+ * and the guardian sends {@link LeaderChanged}.
  *
  * <p>Limits: the senders bound their requests, for each client. Each waits for at most the request timeout.
  *
@@ -70,13 +70,21 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
         private boolean isClusterChange() {
             return request instanceof MemberPromoteRequest || request instanceof MoveLeaderRequest;
         }
+
+        private LeaderRequest toLeaderRequest(long id) {
+            var out = LeaderRequest.newBuilder().setId(id);
+            switch (request) {
+                case LeaseKeepAliveRequest keepAlive -> out.setLeaseKeepAlive(keepAlive);
+                case LeaseTimeToLiveRequest timeToLive -> out.setLeaseTimeToLive(timeToLive);
+                case MoveLeaderRequest move -> out.setMoveLeader(move);
+                default -> out.setMemberPromote((MemberPromoteRequest) request);
+            }
+            return out.build();
+        }
     }
 
-    /** A request from a peer that believes this member is the leader. */
-    public record PeerRequest(LeaderRequest request) implements Command {}
-
-    /** A peer's response to a forwarded request. */
-    public record PeerResponse(LeaderResponse response) implements Command {}
+    /** A peer has sent requests or responses. They come in a batch, except that release 0.4.0 sends a single one alone. */
+    public record FromPeer(long peer, Envelope envelope) implements Command {}
 
     /** The leader has changed, or there is none. */
     public record LeaderChanged() implements Command {}
@@ -85,12 +93,25 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
     private record Retry(PendingRequest request) implements Command {}
 
     /** The request of a peer has been served. */
-    private record Respond(LeaderResponse response) implements Command {}
+    private record Respond(long peer, long id, Outcome outcome) implements Command {}
 
     /** Follows the messages that were in the mailbox when a batch began. */
     private record Flush() implements Command {}
 
     private record Tick() implements Command {}
+
+    /**
+     * What the forwarder uses of its member.
+     *
+     * @param promoter is called on the leader with the ID of a learner to promote
+     */
+    public record Dependencies(
+            MemberApi member,
+            BiConsumer<Long, ResponseCallback> promoter,
+            ActorRef<Lessor.Command> lessor,
+            PeerTransport peers,
+            MemberConfig config,
+            Clock clock) {}
 
     /** A batch of this size is small enough to be exempt from the byte limit of a busy channel. */
     private static final int MAX_BATCH = 48;
@@ -114,49 +135,27 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
 
     private final ActorRef<Command> self = getContext().getSelf();
     private final MemberApi member;
-    private final BiConsumer<Long, ResponseCallback> promoter;
-    private final ActorRef<Lessor.Command> lessor;
-
-    private final PeerTransport peers;
+    private final Dependencies dependencies;
     private final Clock clock;
     private final long resendNanos;
-    private final long requestTimeoutNanos;
+
     private final Map<Long, PendingRequest> pending = new HashMap<>();
-    private final Map<Long, List<PeerMessage>> batches = new TreeMap<>();
+    private final Map<Long, LeaderBatch.Builder> batches = new TreeMap<>();
     private long lastRequestId;
 
-    private LeaderForwarder(
-            ActorContext<Command> context,
-            TimerScheduler<Command> timers,
-            MemberApi member,
-            BiConsumer<Long, ResponseCallback> promoter,
-            ActorRef<Lessor.Command> lessor,
-            PeerTransport peers,
-            MemberConfig config,
-            Clock clock) {
+    private LeaderForwarder(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
         super(context, timers);
-        this.member = member;
-        this.promoter = promoter;
-        this.lessor = lessor;
-
-        this.peers = peers;
-        this.clock = clock;
-        this.resendNanos = config.electionTimeout().toNanos();
-        this.requestTimeoutNanos = config.requestTimeout().toNanos();
+        this.dependencies = dependencies;
+        this.member = dependencies.member();
+        this.clock = dependencies.clock();
+        this.resendNanos = dependencies.config().electionTimeout().toNanos();
         // Starts from a fresh ID, so that a late response to the previous process matches no request.
         this.lastRequestId = member.nextRequestId();
     }
 
-    /** Creates the behavior. On the leader, it calls {@code promoter} with the ID of a learner to promote. */
-    public static Behavior<Command> create(
-            MemberApi member,
-            BiConsumer<Long, ResponseCallback> promoter,
-            ActorRef<Lessor.Command> lessor,
-            PeerTransport peers,
-            MemberConfig config,
-            Clock clock) {
-        return setup((context, timers) ->
-                new LeaderForwarder(context, timers, member, promoter, lessor, peers, config, clock));
+    /** Creates the behavior, which should be restarted on failure. */
+    public static Behavior<Command> create(Dependencies dependencies) {
+        return setup((context, timers) -> new LeaderForwarder(context, timers, dependencies));
     }
 
     @Override
@@ -164,11 +163,10 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
         try {
             switch (command) {
                 case Forward forward -> onForward(forward);
-                case PeerRequest message -> onPeerRequest(message.request());
-                case PeerResponse result -> onPeerResponse(result.response());
+                case FromPeer(long peer, var envelope) -> onPeerMessage(peer, envelope);
                 case Retry retry -> onRetry(retry.request());
                 case LeaderChanged changed -> onLeaderChanged();
-                case Respond respond -> enqueue(respond.response());
+                case Respond(long peer, long id, var outcome) -> onRespond(peer, id, outcome);
                 case Flush flush -> flush();
                 case Tick tick -> onTick();
             }
@@ -191,26 +189,30 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
 
     // ---- batches
 
-    private void enqueue(PeerMessage message) {
+    /** Returns the batch for this peer, with room for one more request or response. */
+    private LeaderBatch.Builder batchFor(long peer) {
         if (batches.isEmpty()) self.tell(new Flush());
-        batches.computeIfAbsent(message.to(), peer -> new ArrayList<>()).add(message);
+        var batch = batches.computeIfAbsent(peer, id -> LeaderBatch.newBuilder());
+        if (batch.getRequestsCount() + batch.getResponsesCount() < MAX_BATCH) return batch;
+        sendBatch(peer, batch);
+        return batch.clear();
     }
 
     private void flush() {
-        batches.forEach((peer, messages) -> {
-            for (var batch : Lists.partition(messages, MAX_BATCH))
-                peers.send(batch.size() == 1 ? batch.getFirst() : combine(peer, batch));
-        });
+        batches.forEach(this::sendBatch);
         batches.clear();
     }
 
-    private PeerMessage combine(long peer, List<PeerMessage> batch) {
-        var all = FluentIterable.from(batch);
-        return new PeerMessage.LeaderBatch(
-                member.memberId(),
-                peer,
-                all.filter(LeaderRequest.class).toList(),
-                all.filter(LeaderResponse.class).toList());
+    private void sendBatch(long peer, LeaderBatch.Builder batch) {
+        var envelope = Envelope.newBuilder().setLeaderBatch(batch);
+        dependencies.peers().send(new PeerMessage.Protobuf(member.memberId(), peer, envelope));
+    }
+
+    private void onPeerMessage(long peer, Envelope in) {
+        for (var request : in.getLeaderBatch().getRequestsList()) onPeerRequest(peer, request);
+        for (var response : in.getLeaderBatch().getResponsesList()) onPeerResponse(peer, response);
+        if (in.hasLeaderRequest()) onPeerRequest(peer, in.getLeaderRequest());
+        if (in.hasLeaderResponse()) onPeerResponse(peer, in.getLeaderResponse());
     }
 
     // ---- local requests
@@ -242,13 +244,13 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
         if (leader == 0) return;
         if (leader == member.memberId()) {
             pending.remove(id);
-            serveLocally(call.forward.request(), outcome -> onLocalOutcome(call, outcome));
+            serveLocally(call.forward.toLeaderRequest(id), outcome -> onLocalOutcome(call, outcome));
             return;
         }
         call.sentTo = leader;
         call.sentNanos = clock.nanoTime();
 
-        enqueue(new LeaderRequest(member.memberId(), leader, id, call.forward.request()));
+        batchFor(leader).addRequests(call.forward.toLeaderRequest(id));
     }
 
     /** Called on any thread. */
@@ -264,10 +266,9 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
 
     private void onLeaderChanged() {
         long leader = member.status().leader();
-        for (long id : List.copyOf(pending.keySet())) {
-            var call = pending.get(id);
-            if (call != null && call.sentTo != leader && maySend(call)) send(id, call);
-        }
+        new HashMap<>(pending).forEach((id, call) -> {
+            if (call.sentTo != leader && maySend(call)) send(id, call);
+        });
     }
 
     /**
@@ -278,20 +279,18 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
         return call.sentTo == 0 || !call.forward.isClusterChange();
     }
 
-    private void onPeerResponse(LeaderResponse leaderResponse) {
-        var call = pending.get(leaderResponse.requestId());
+    private void onPeerResponse(long peer, LeaderResponse response) {
+        var call = pending.get(response.getId());
         if (call == null) return; // already completed or timed out
-        if (leaderResponse.error() == null) {
-            pending.remove(leaderResponse.requestId());
-            var response = decodeResponse(call, leaderResponse.response());
-            call.forward.reply().complete(Outcome.success(response));
-        } else if (isRetried(call, leaderResponse.error())) {
-            if (leaderResponse.from() != call.sentTo)
-                return; // stale: the request has since been sent to another leader
+        var error = response.hasError() ? EtcdError.of(response.getError()) : null;
+        if (error == null || !isRetried(call, error)) {
+            var outcome = error == null
+                    ? Outcome.success(decodeResponse(call, response.getResponse()))
+                    : Outcome.failure(error);
+            pending.remove(response.getId());
+            call.forward.reply().complete(outcome);
+        } else if (peer == call.sentTo) { // otherwise it has since been sent to another leader
             call.sentTo = 0; // resent at the next tick, or once another leader is known
-        } else {
-            pending.remove(leaderResponse.requestId());
-            call.forward.reply().complete(Outcome.failure(leaderResponse.error()));
         }
     }
 
@@ -307,16 +306,15 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
     private void onTick() {
         if (pending.isEmpty()) timers.cancel(new Tick());
         long now = clock.nanoTime();
-        for (long id : List.copyOf(pending.keySet())) {
-            var call = pending.get(id);
-            if (call == null) continue;
-            if (now - call.receivedNanos > requestTimeoutNanos) {
+        new HashMap<>(pending).forEach((id, call) -> {
+            if (now - call.receivedNanos
+                    > dependencies.config().requestTimeout().toNanos()) {
                 pending.remove(id);
                 call.forward.reply().complete(timeoutError());
             } else if (call.sentTo == 0 || (now - call.sentNanos >= resendNanos && maySend(call))) {
                 send(id, call);
             }
-        }
+        });
     }
 
     /** Decodes the leader's response and replaces its header with this member's (spec H-1). */
@@ -344,28 +342,33 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
 
     // ---- requests from peers
 
-    private void onPeerRequest(LeaderRequest call) {
-        if (!member.status().isLeader()) {
-            respond(call, Outcome.failure(EtcdError.NOT_LEADER));
-            return;
-        }
-        serveLocally(call.request(), outcome -> respond(call, outcome));
+    private void onPeerRequest(long peer, LeaderRequest request) {
+        ResponseCallback respond = outcome -> self.tell(new Respond(peer, request.getId(), outcome));
+        if (member.status().isLeader()) serveLocally(request, respond);
+        else respond.complete(Outcome.failure(EtcdError.NOT_LEADER));
     }
 
-    private void respond(LeaderRequest call, Outcome outcome) {
-        var response = outcome instanceof Outcome.Success ok ? ok.response().toByteString() : ByteString.EMPTY;
-        var error = outcome instanceof Outcome.Failure failure ? failure.error() : null;
-        self.tell(new Respond(new LeaderResponse(member.memberId(), call.from(), call.requestId(), response, error)));
+    private void onRespond(long peer, long id, Outcome outcome) {
+        var response = LeaderResponse.newBuilder().setId(id);
+        if (outcome instanceof Outcome.Success ok)
+            response.setResponse(ok.response().toByteString());
+        if (outcome instanceof Outcome.Failure failure)
+            response.setError(failure.error().number());
+        batchFor(peer).addResponses(response);
     }
 
-    private void serveLocally(MessageLite request, ResponseCallback callback) {
-        switch (request) {
-            case LeaseKeepAliveRequest keepAlive -> lessor.tell(new Lessor.KeepAlive(keepAlive.getID(), callback));
-            case LeaseTimeToLiveRequest message -> lessor.tell(new Lessor.TimeToLive(message.getID(), callback));
-            case MoveLeaderRequest move ->
-                member.transferLeadership(move.getTargetID(), TransferReason.REQUESTED, callback);
-            case MemberPromoteRequest promote -> promoter.accept(promote.getID(), callback);
-            default -> throw new IllegalArgumentException(request.getClass().getName());
+    private void serveLocally(LeaderRequest request, ResponseCallback callback) {
+        var lessor = dependencies.lessor();
+        switch (request.getRequestCase()) {
+            case LEASE_KEEP_ALIVE ->
+                lessor.tell(new Lessor.KeepAlive(request.getLeaseKeepAlive().getID(), callback));
+            case LEASE_TIME_TO_LIVE ->
+                lessor.tell(new Lessor.TimeToLive(request.getLeaseTimeToLive().getID(), callback));
+            case MOVE_LEADER ->
+                member.transferLeadership(request.getMoveLeader().getTargetID(), TransferReason.REQUESTED, callback);
+            case MEMBER_PROMOTE ->
+                dependencies.promoter().accept(request.getMemberPromote().getID(), callback);
+            case REQUEST_NOT_SET -> callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
         }
     }
 }

@@ -8,17 +8,17 @@ import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
+import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.peer.PeerProto;
+import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.protocol.peer.PeerProto.Health;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -28,7 +28,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * <p>It has a thread of its own, so that it measures the CPU time that the process gets, and not the work that a leader
  * has. On failure: restarted, and measures anew.
  */
-public final class DelayMonitor extends AbstractMatchingBehavior<DelayMonitor.Command> {
+public final class DelayMonitor extends AbstractTimerBehavior<DelayMonitor.Command> {
     /** The fractions of its multiples are spread evenly, even over a few samples. */
     private static final double GOLDEN_RATIO = 1.6180339887;
 
@@ -53,7 +53,6 @@ public final class DelayMonitor extends AbstractMatchingBehavior<DelayMonitor.Co
             OperationTimer flushTimer,
             Consumer<Measurement> onMeasured) {}
 
-    private final TimerScheduler<Command> timers;
     private final Dependencies dependencies;
     private final MemberApi member;
     private final Clock clock;
@@ -62,13 +61,11 @@ public final class DelayMonitor extends AbstractMatchingBehavior<DelayMonitor.Co
 
     /** Creates the behavior, which must run on {@code actd.health-dispatcher}. */
     public static Behavior<Command> create(Dependencies dependencies) {
-        return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new DelayMonitor(context, timers, dependencies)));
+        return setup((context, timers) -> new DelayMonitor(context, timers, dependencies));
     }
 
     private DelayMonitor(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
-        super(context);
-        this.timers = timers;
+        super(context, timers);
         this.dependencies = dependencies;
         this.member = dependencies.member();
         this.clock = dependencies.clock();
@@ -125,7 +122,8 @@ public final class DelayMonitor extends AbstractMatchingBehavior<DelayMonitor.Co
                     .setHealth(health.setEchoNanos(delays.echoNanos(peer, now)));
             if (peer == member.status().leader() && !state.isCorrupt())
                 alive.putAllRevisions(new TreeMap<>(state.maintenance().revisionSamples()));
-            dependencies.peers().send(new PeerMessage.Alive(self, peer, alive.build()));
+            var envelope = Envelope.newBuilder().setAlive(alive);
+            dependencies.peers().send(new PeerMessage.Protobuf(self, peer, envelope));
         }
     }
 }

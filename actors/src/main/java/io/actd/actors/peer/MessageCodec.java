@@ -1,17 +1,8 @@
 package io.actd.actors.peer;
 
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
-import io.actd.actors.peer.PeerMessage.LeaderRequest;
-import io.actd.protocol.EtcdError;
-import io.actd.protocol.api.LeaseKeepAliveRequest;
-import io.actd.protocol.api.LeaseTimeToLiveRequest;
-import io.actd.protocol.api.MemberPromoteRequest;
-import io.actd.protocol.api.MoveLeaderRequest;
-import io.actd.protocol.extension.HistoryPosition;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.Entry;
@@ -45,59 +36,31 @@ public final class MessageCodec {
         return Envelope.parseFrom(frame);
     }
 
-    /** The result shares the message's payloads. */
+    /** Returns the envelope of the message, which shares its payloads. */
     public static Envelope encode(PeerMessage message) {
-        var out = Envelope.newBuilder();
-        switch (message) {
-            case PeerMessage.Raft raft -> encode(raft.message(), out);
-            case PeerMessage.RepeatedProposal m ->
-                out.setTerm(m.proposal().term()).setRepeatedProposal(encode(m.proposal()));
-            case PeerMessage.ProposalsRejected m ->
-                out.setTerm(m.term())
-                        .setProposalsRejected(
-                                PeerProto.ProposalsRejected.newBuilder().addAllRequestIds(m.requestIds()));
+        return switch (message) {
+            case PeerMessage.Raft raft -> encode(raft.message());
+            case PeerMessage.RepeatedProposal(var proposal) ->
+                Envelope.newBuilder()
+                        .setTerm(proposal.term())
+                        .setRepeatedProposal(encode(proposal))
+                        .build();
             case PeerMessage.SnapshotChunk m ->
-                out.setSnapshotChunk(PeerProto.SnapshotChunk.newBuilder()
-                        .setTransferId(m.transferId())
-                        .setMetadata(encode(m.metadata()))
-                        .setSeq(m.seq())
-                        .setLast(m.last())
-                        .setData(m.bytes())
-                        .setTotalBytes(m.totalBytes()));
-            case PeerMessage.SnapshotAck m -> out.setSnapshotAck(m.body());
-            case LeaderRequest m -> out.setLeaderRequest(encode(m));
-            case PeerMessage.LeaderResponse m -> out.setLeaderResponse(encode(m));
-            case PeerMessage.LeaderBatch m -> {
-                var batch = out.getLeaderBatchBuilder();
-                m.requests().forEach(request -> batch.addRequests(encode(request)));
-                m.responses().forEach(response -> batch.addResponses(encode(response)));
-            }
-
-            case PeerMessage.Alive m -> out.setAlive(m.body());
-            case PeerMessage.Query(var from, var to, var id, HistoryPosition after) ->
-                out.getReportRequestBuilder().setId(id).setAfter(after);
-            case PeerMessage.Query m -> out.getStatusRequestBuilder().setId(m.id());
-            case PeerMessage.QueryResponse(var from, var to, var id, PeerProto.StatusResponse status) ->
-                out.setStatusResponse(status.toBuilder().setId(id));
-            case PeerMessage.QueryResponse m ->
-                out.getReportResponseBuilder().setId(m.id()).setReport((PeerProto.MemberReport) m.body());
-            case PeerMessage.Leaving m -> out.setLeaving(m.body());
-            case PeerMessage.HashRequest m ->
-                out.setHashRequest(PeerProto.HashRequest.newBuilder()
-                        .setRevision(m.revision())
-                        .setCompactedRevision(m.compactedRevision())
-                        .setUrgent(m.urgent()));
-            case PeerMessage.HashResponse m -> out.setHashResponse(m.body());
-            case PeerMessage.HashMismatch m ->
-                out.setHashMismatch(PeerProto.HashMismatch.newBuilder().setRevision(m.revision()));
-            case PeerMessage.RecordRequest m -> out.setRecordRequest(m.body());
-            case PeerMessage.RecordResponse m -> out.setRecordResponse(m.body());
-        }
-        return out.build();
+                Envelope.newBuilder()
+                        .setSnapshotChunk(PeerProto.SnapshotChunk.newBuilder()
+                                .setTransferId(m.transferId())
+                                .setMetadata(encode(m.metadata()))
+                                .setSeq(m.seq())
+                                .setLast(m.last())
+                                .setData(m.bytes())
+                                .setTotalBytes(m.totalBytes()))
+                        .build();
+            case PeerMessage.Protobuf m -> m.envelope();
+        };
     }
 
-    private static void encode(Message message, Envelope.Builder out) {
-        out.setTerm(message.term());
+    private static Envelope encode(Message message) {
+        var out = Envelope.newBuilder().setTerm(message.term());
         switch (message) {
             case Message.RequestVote m ->
                 out.setRequestVote(PeerProto.RequestVote.newBuilder()
@@ -133,6 +96,7 @@ public final class MessageCodec {
                 out.setReadIndexResponse(
                         PeerProto.ReadIndex.newBuilder().setReadId(m.readId()).setReadIndex(m.readIndex()));
         }
+        return out.build();
     }
 
     private static PeerProto.AppendEntries.Builder encode(Message.AppendEntries append) {
@@ -154,22 +118,6 @@ public final class MessageCodec {
         var out = PeerProto.Proposal.newBuilder().setConfChange(proposal.type() == Entry.Type.CONF_CHANGE);
         for (var payload : proposal.payloads()) out.addPayloads(UnsafeByteOperations.unsafeWrap(payload.bytes()));
         return out;
-    }
-
-    private static PeerProto.LeaderResponse.Builder encode(PeerMessage.LeaderResponse m) {
-        var out = PeerProto.LeaderResponse.newBuilder().setId(m.requestId()).setResponse(m.response());
-        return m.error() == null ? out : out.setError(m.error().number());
-    }
-
-    private static PeerProto.LeaderRequest.Builder encode(LeaderRequest request) {
-        var out = PeerProto.LeaderRequest.newBuilder().setId(request.requestId());
-        return switch (request.request()) {
-            case LeaseKeepAliveRequest m -> out.setLeaseKeepAlive(m.toByteString());
-            case LeaseTimeToLiveRequest m -> out.setLeaseTimeToLive(m.toByteString());
-            case MoveLeaderRequest m -> out.setMoveLeader(m.toByteString());
-            case MemberPromoteRequest m -> out.setMemberPromote(m.toByteString());
-            default -> throw new IllegalArgumentException(request.toString());
-        };
     }
 
     private static PeerProto.EntryId.Builder encode(EntryId id) {
@@ -230,9 +178,6 @@ public final class MessageCodec {
             }
             case REPEATED_PROPOSAL ->
                 new PeerMessage.RepeatedProposal(decode(in.getRepeatedProposal(), from, to, term));
-            case PROPOSALS_REJECTED ->
-                new PeerMessage.ProposalsRejected(
-                        from, to, term, in.getProposalsRejected().getRequestIdsList());
             case SNAPSHOT_CHUNK -> {
                 var m = in.getSnapshotChunk();
                 yield new PeerMessage.SnapshotChunk(
@@ -245,44 +190,8 @@ public final class MessageCodec {
                         m.getData(),
                         m.getTotalBytes());
             }
-            case SNAPSHOT_ACK -> new PeerMessage.SnapshotAck(from, to, in.getSnapshotAck());
-            case LEADER_REQUEST -> decode(in.getLeaderRequest(), from, to);
-            case LEADER_RESPONSE -> decode(in.getLeaderResponse(), from, to);
-            case LEADER_BATCH ->
-                new PeerMessage.LeaderBatch(
-                        from,
-                        to,
-                        Lists.transform(in.getLeaderBatch().getRequestsList(), m -> decode(m, from, to)),
-                        Lists.transform(in.getLeaderBatch().getResponsesList(), m -> decode(m, from, to)));
-
-            case ALIVE -> new PeerMessage.Alive(from, to, in.getAlive());
-            case STATUS_REQUEST ->
-                new PeerMessage.Query(
-                        from, to, in.getStatusRequest().getId(), PeerProto.StatusRequest.getDefaultInstance());
-            case STATUS_RESPONSE -> {
-                var m = in.getStatusResponse();
-                var status = m.toBuilder().clearId().build();
-                yield new PeerMessage.QueryResponse(from, to, m.getId(), status);
-            }
-            case LEAVING -> new PeerMessage.Leaving(from, to, in.getLeaving());
-            case REPORT_REQUEST -> {
-                var m = in.getReportRequest();
-                yield new PeerMessage.Query(from, to, m.getId(), m.getAfter());
-            }
-            case REPORT_RESPONSE -> {
-                var m = in.getReportResponse();
-                yield new PeerMessage.QueryResponse(from, to, m.getId(), m.getReport());
-            }
-            case HASH_REQUEST -> {
-                var m = in.getHashRequest();
-                yield new PeerMessage.HashRequest(from, to, m.getRevision(), m.getCompactedRevision(), m.getUrgent());
-            }
-            case HASH_RESPONSE -> new PeerMessage.HashResponse(from, to, in.getHashResponse());
-            case HASH_MISMATCH ->
-                new PeerMessage.HashMismatch(from, to, in.getHashMismatch().getRevision());
-            case RECORD_REQUEST -> new PeerMessage.RecordRequest(from, to, in.getRecordRequest());
-            case RECORD_RESPONSE -> new PeerMessage.RecordResponse(from, to, in.getRecordResponse());
             case PROBE, BODY_NOT_SET -> throw new IllegalArgumentException("unknown message type");
+            default -> new PeerMessage.Protobuf(from, to, in);
         };
     }
 
@@ -306,27 +215,6 @@ public final class MessageCodec {
         if (in.getPayloadsCount() == 0) throw new IllegalArgumentException("empty proposal");
         var payloads = in.getPayloadsList().stream().map(MessageCodec::payload).toList();
         return new Message.ForwardedProposal(from, to, term, type(in.getConfChange()), payloads);
-    }
-
-    private static PeerMessage.LeaderResponse decode(PeerProto.LeaderResponse in, long from, long to) {
-        var error = in.hasError() ? EtcdError.of(in.getError()) : null;
-        return new PeerMessage.LeaderResponse(from, to, in.getId(), in.getResponse(), error);
-    }
-
-    private static LeaderRequest decode(PeerProto.LeaderRequest in, long from, long to) {
-        try {
-            MessageLite request =
-                    switch (in.getRequestCase()) {
-                        case LEASE_KEEP_ALIVE -> LeaseKeepAliveRequest.parseFrom(in.getLeaseKeepAlive());
-                        case LEASE_TIME_TO_LIVE -> LeaseTimeToLiveRequest.parseFrom(in.getLeaseTimeToLive());
-                        case MOVE_LEADER -> MoveLeaderRequest.parseFrom(in.getMoveLeader());
-                        case MEMBER_PROMOTE -> MemberPromoteRequest.parseFrom(in.getMemberPromote());
-                        case REQUEST_NOT_SET -> throw new IllegalArgumentException("unknown request type");
-                    };
-            return new LeaderRequest(from, to, in.getId(), request);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("malformed request", e);
-        }
     }
 
     private static EntryId decode(PeerProto.EntryId id) {

@@ -11,6 +11,7 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.MoveLeaderResponse;
+import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.Event;
@@ -88,10 +89,10 @@ final class ClientRequests {
 
     // ---- forwarded proposals
 
-    void onRejectedByLeader(PeerMessage.ProposalsRejected rejection) {
-        for (long requestId : rejection.requestIds()) {
+    void onRejectedByLeader(RaftNode.ProposalsRejected rejected) {
+        for (long requestId : rejected.rejection().getRequestIdsList()) {
             // A request that is no longer proposed in that term may be on its way to a later leader.
-            if (!pending.isProposedIn(rejection.term(), requestId)) continue;
+            if (!pending.isProposedIn(rejected.term(), requestId)) continue;
             dependencies.metrics().count(MemberCounter.PROPOSALS_FAILED, 1);
             pending.complete(requestId, Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
         }
@@ -121,7 +122,9 @@ final class ClientRequests {
         if (dropped.from() != self && dropped.reason() == Effect.DropReason.LOG_FULL) {
             var ids =
                     dropped.payloads().stream().map(CommandPayload::requestIdOf).toList();
-            dependencies.peers().send(new PeerMessage.ProposalsRejected(self, dropped.from(), term, ids));
+            var rejection = Envelope.newBuilder().setTerm(term);
+            rejection.getProposalsRejectedBuilder().addAllRequestIds(ids);
+            dependencies.peers().send(new PeerMessage.Protobuf(self, dropped.from(), rejection));
             return;
         }
         for (Payload payload : dropped.payloads()) {

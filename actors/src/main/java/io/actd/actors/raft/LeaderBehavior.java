@@ -48,7 +48,7 @@ final class LeaderBehavior extends RoleBehavior {
             case RaftNode.ProposalResent(var proposal) -> onForwarded(proposal, true);
             case RaftNode.Receive(Message.HeartbeatResponse response) -> onHeartbeatResponse(response);
             case RaftNode.FromApplier(Applier.AppliedTo applied) -> onApplied(applied);
-            case RaftNode.SnapshotAcknowledged(var ack) -> senders.onAck(ack);
+            case RaftNode.SnapshotAcknowledged(long peer, var ack) -> senders.onAck(peer, ack);
             case RaftNode.FromSender(var finished) -> onSnapshotSent(finished);
             case RaftNode.SuccessorsRanked(var voters) -> driver.feed(new Event.SuccessorsRanked(voters));
             case RaftNode.FromWalReader read -> driver.feed(read.read());

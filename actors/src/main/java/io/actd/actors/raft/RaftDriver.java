@@ -121,7 +121,7 @@ final class RaftDriver {
         switch (command) {
             case RaftNode.Receive receive -> onReceive(receive.message());
             case RaftNode.Read read -> requests.reads.add(read);
-            case RaftNode.ProposalsRejected rejected -> requests.onRejectedByLeader(rejected.rejection());
+            case RaftNode.ProposalsRejected rejected -> requests.onRejectedByLeader(rejected);
             case RaftNode.PeerUnreachable unreachable -> feed(new Event.PeerUnreachable(unreachable.peer()));
             case RaftNode.PeerDown(var down) -> onPeerDown(down);
             case RaftNode.PeerLeft left -> requests.onTransferEnded(left.peer(), false);

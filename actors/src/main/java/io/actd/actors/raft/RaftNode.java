@@ -3,13 +3,13 @@ package io.actd.actors.raft;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.applier.Applier;
-import io.actd.actors.peer.PeerMessage;
-import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSender;
 import io.actd.actors.supervision.ActorFailedException;
 import io.actd.actors.supervision.Supervision;
 import io.actd.actors.wal.WalWriter;
+import io.actd.protocol.peer.PeerProto;
+import io.actd.protocol.peer.PeerProto.SnapshotAck;
 import io.actd.raft.Event;
 import io.actd.raft.Message;
 import io.actd.statemachine.CommandPayload;
@@ -67,7 +67,7 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
     public record ProposalUnsent(Message.ForwardedProposal proposal) implements Command {}
 
     /** The leader had no capacity for proposals that this member forwarded. */
-    public record ProposalsRejected(PeerMessage.ProposalsRejected rejection) implements Shared {}
+    public record ProposalsRejected(long term, PeerProto.ProposalsRejected rejection) implements Shared {}
 
     /** That peer is shutting down gracefully. */
     public record PeerLeft(long peer) implements Shared {}
@@ -82,7 +82,7 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
     public record FindMembersWithEntry(long index, ActorRef<Set<Long>> replyTo) implements Shared {}
 
     /** A peer has acknowledged snapshot chunks. */
-    public record SnapshotAcknowledged(SnapshotAck ack) implements ForLeader {}
+    public record SnapshotAcknowledged(long peer, SnapshotAck ack) implements ForLeader {}
 
     /** See {@link Event.SuccessorsRanked}. */
     public record SuccessorsRanked(List<Long> voters) implements ForLeader {}

@@ -2,14 +2,15 @@ package io.actd.actors.snapshot;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.applier.ReceivedSnapshot;
-import io.actd.actors.peer.PeerMessage.SnapshotAck;
+import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.ProgressReporter;
 import io.actd.protocol.ByteSizes;
-import io.actd.protocol.peer.PeerProto;
+import io.actd.protocol.peer.PeerProto.Envelope;
+import io.actd.protocol.peer.PeerProto.SnapshotAck;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.snapshot.CorruptSnapshotException;
 import io.actd.statemachine.snapshot.SnapshotRestorer;
@@ -282,7 +283,7 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
     }
 
     private void sendAck(SnapshotChunk chunk, long nextSeq, boolean finished, String failure) {
-        var ack = PeerProto.SnapshotAck.newBuilder()
+        var ack = SnapshotAck.newBuilder()
                 .setTransferId(chunk.transferId())
                 .setNextSeq(nextSeq)
                 .setComplete(finished)
@@ -290,7 +291,8 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
                 .setAcceptsCheckpoint(true);
         var kept = current != null && current.contains(chunk) ? current.restorer.resumeAfter() : null;
         if (kept != null) ack.setResumeAfter(ByteString.copyFrom(kept));
-        dependencies.peers().send(new SnapshotAck(dependencies.self().memberId(), chunk.from(), ack.build()));
+        var envelope = Envelope.newBuilder().setSnapshotAck(ack);
+        dependencies.peers().send(new PeerMessage.Protobuf(chunk.to(), chunk.from(), envelope));
     }
 
     // ---- opening

@@ -1,9 +1,9 @@
 package io.actd.actors.snapshot;
 
 import io.actd.actors.applier.StoreFlusher;
-import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.supervision.Supervision;
 import io.actd.persistence.environment.Clock;
+import io.actd.protocol.peer.PeerProto.SnapshotAck;
 import io.actd.raft.SnapshotMetadata;
 import java.util.HashMap;
 import java.util.Map;
@@ -76,10 +76,10 @@ public final class SnapshotSenders<C> {
     }
 
     /** Forwards a receiver's acknowledgement to its sender, or drops it if that transfer has finished. */
-    public void onAck(SnapshotAck ack) {
-        var transfer = running.get(ack.from());
-        if (transfer != null && transfer.transferId() == ack.body().getTransferId()) {
-            transfer.sender().tell(new SnapshotSender.Acknowledged(ack.body()));
+    public void onAck(long peer, SnapshotAck ack) {
+        var transfer = running.get(peer);
+        if (transfer != null && transfer.transferId() == ack.getTransferId()) {
+            transfer.sender().tell(new SnapshotSender.Acknowledged(ack));
         }
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.actors.peer.MessageCodec;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
@@ -15,6 +16,8 @@ import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.peer.PeerProto;
+import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.statemachine.lease.LeaseTable.LeaseInfo;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,8 +75,7 @@ class ClusterLeaseTest {
             var follower = cluster.follower();
             ok(follower.grant(7, 60));
             ok(follower.put("k".repeat(2000), "v", 7));
-            cluster.network.drop(message -> message instanceof PeerMessage.LeaderResponse response
-                    && response.response().size() > 2000);
+            cluster.network.drop(message -> batchOf(message).getSerializedSize() > 2000);
             assertEquals(2000, follower.timeToLive(7).getKeys(0).size());
         }
     }
@@ -86,7 +88,8 @@ class ClusterLeaseTest {
             ok(follower.grant(7, 600));
             var sendersOfBatches = ConcurrentHashMap.<Long>newKeySet();
             cluster.network.drop(message -> {
-                if (message instanceof PeerMessage.LeaderBatch) sendersOfBatches.add(message.from());
+                var batch = batchOf(message);
+                if (batch.getRequestsCount() + batch.getResponsesCount() > 1) sendersOfBatches.add(message.from());
                 return false;
             });
             TestCluster.await("batches in both directions", () -> {
@@ -108,13 +111,49 @@ class ClusterLeaseTest {
             var follower = cluster.follower();
             ok(follower.grant(7, 600));
             ok(follower.grant(8, 600));
-            cluster.network.drop(message -> message instanceof PeerMessage.LeaderBatch batch
-                    && batch.requests().stream().allMatch(each -> each.request() instanceof LeaseTimeToLiveRequest)
-                    && batch.responses().isEmpty());
+            cluster.network.drop(message -> batchOf(message).getRequestsCount() > 0
+                    && batchOf(message).getRequestsList().stream()
+                            .allMatch(PeerProto.LeaderRequest::hasLeaseTimeToLive));
             for (int i = 0; i < 15_000; i++)
                 follower.api().forward(LeaseTimeToLiveRequest.newBuilder().setID(8), outcome -> {});
             assertEquals(600, follower.keepAlive(7).getTTL());
         }
+    }
+
+    @Test
+    void requestAndResponseArriveWithoutABatch_areHandled() {
+        try (var cluster = TestCluster.withPausedClock(dir)) {
+            var follower = cluster.follower();
+            ok(follower.grant(7, 60));
+            cluster.network.replace(message -> {
+                var batch = batchOf(message);
+                var single = Envelope.newBuilder();
+                if (batch.getRequestsCount() > 0) single.setLeaderRequest(batch.getRequests(0));
+                else if (batch.getResponsesCount() > 0) single.setLeaderResponse(batch.getResponses(0));
+                else return message;
+                return new PeerMessage.Protobuf(message.from(), message.to(), single);
+            });
+            assertEquals(60, follower.keepAlive(7).getTTL());
+        }
+    }
+
+    @Test
+    void errorOfALaterVersion_isNotCapable() {
+        try (var cluster = TestCluster.withPausedClock(dir)) {
+            cluster.network.replace(message -> {
+                if (batchOf(message).getResponsesCount() == 0) return message;
+                var failed = MessageCodec.encode(message).toBuilder();
+                failed.getLeaderBatchBuilder().getResponsesBuilder(0).setError(99_999);
+                return new PeerMessage.Protobuf(message.from(), message.to(), failed);
+            });
+            assertEquals(
+                    Outcome.failure(EtcdError.NOT_CAPABLE),
+                    cluster.follower().keepAliveLater(7).join());
+        }
+    }
+
+    private static PeerProto.LeaderBatch batchOf(PeerMessage message) {
+        return MessageCodec.encode(message).getLeaderBatch();
     }
 
     @Test
@@ -123,8 +162,7 @@ class ClusterLeaseTest {
             var follower = cluster.follower();
             ok(follower.grant(7, 60));
             var lost = new AtomicInteger();
-            cluster.network.drop(
-                    message -> message instanceof PeerMessage.LeaderResponse && lost.getAndIncrement() == 0);
+            cluster.network.drop(message -> batchOf(message).getResponsesCount() > 0 && lost.getAndIncrement() == 0);
             var response = follower.keepAliveLater(7);
             TestCluster.await("the response is lost", () -> lost.get() == 1);
             cluster.clock.advance(TestCluster.ELECTION_TIMEOUT);

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.persistence.testkit.FailpointSchedule.FailpointException;
@@ -99,7 +98,9 @@ class ClusterSnapshotTest {
         leaveFarBehind(cluster, follower);
         var arrived = new AtomicBoolean();
         cluster.network.drop(message -> {
-            if (message instanceof SnapshotAck ack && ack.body().getNextSeq() == HALF) arrived.set(true);
+            if (message instanceof PeerMessage.Protobuf ack
+                    && ack.envelope().hasSnapshotAck()
+                    && ack.envelope().getSnapshotAck().getNextSeq() == HALF) arrived.set(true);
             return message instanceof SnapshotChunk chunk && chunk.seq() >= HALF;
         });
         TestCluster.await("half of the snapshot", arrived::get);
@@ -202,8 +203,9 @@ class ClusterSnapshotTest {
             countChunks(cluster, message -> {
                 if (ofTheLog
                         && !crashed.get()
-                        && message instanceof SnapshotAck ack
-                        && ack.body().getComplete()) arm.run();
+                        && message instanceof PeerMessage.Protobuf ack
+                        && ack.envelope().hasSnapshotAck()
+                        && ack.envelope().getSnapshotAck().getComplete()) arm.run();
                 return false;
             });
             TestCluster.await("died at " + failpoint, crashed::get);

@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.member.CorruptionCheckSettings;
+import io.actd.actors.peer.MessageCodec;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.persistence.backend.DamagedRecordException;
@@ -259,7 +260,7 @@ class CorruptStoreTest {
             var damaged = cluster.without(lagging);
             var requests = new AtomicInteger();
             cluster.network.drop(message -> {
-                if (message instanceof PeerMessage.RecordRequest) requests.incrementAndGet();
+                if (MessageCodec.encode(message).hasRecordRequest()) requests.incrementAndGet();
                 return isAppendTo(lagging, message) && requests.get() <= 4;
             });
             ok(cluster.leader().put("k", large("k")));
@@ -290,7 +291,8 @@ class CorruptStoreTest {
             damaged.flipBitIn(large("k"));
             var checks = new AtomicInteger();
             var late = ConcurrentHashMap.<Long>newKeySet();
-            cluster.network.drop(message -> message instanceof PeerMessage.RecordResponse && late.add(message.from()));
+            cluster.network.drop(
+                    message -> MessageCodec.encode(message).hasRecordResponse() && late.add(message.from()));
             cluster.network.reportLoss(() -> late.isEmpty() || checks.incrementAndGet() > 5);
             damaged.start();
             damaged.awaitEvents(1, MemberEvent.RecordsRepaired.class);
@@ -303,14 +305,15 @@ class CorruptStoreTest {
         try (var cluster = TestCluster.ofThree(dir)) {
             var lagging = cluster.follower();
             var damaged = cluster.without(lagging);
-            cluster.network.drop(message -> isAppendTo(lagging, message) || message instanceof PeerMessage.Alive);
+            cluster.network.drop(message ->
+                    isAppendTo(lagging, message) || MessageCodec.encode(message).hasAlive());
             for (var member : damaged) {
                 ok(member.put("k", "v"));
                 member.api().state().store().damage().reportTableDamage("a test says so");
             }
             var responses = new AtomicInteger();
             cluster.network.drop(message -> {
-                if (message instanceof PeerMessage.Alive) responses.incrementAndGet();
+                if (MessageCodec.encode(message).hasAlive()) responses.incrementAndGet();
                 return isAppendTo(lagging, message);
             });
             TestCluster.await("they have reported repeatedly", () -> responses.get() > 36);
@@ -361,11 +364,11 @@ class CorruptStoreTest {
     @Test
     void allMembersFindADamagedTable_noneGivesUpItsStore() {
         try (var cluster = TestCluster.ofThree(dir)) {
-            cluster.network.drop(message -> message instanceof PeerMessage.Alive);
+            cluster.network.drop(message -> MessageCodec.encode(message).hasAlive());
             for (var member : cluster.all())
                 member.api().state().store().damage().reportTableDamage("a test says so");
             var responses = new AtomicInteger();
-            cluster.network.drop(message -> message instanceof PeerMessage.Alive && responses.incrementAndGet() < 0);
+            cluster.network.drop(message -> MessageCodec.encode(message).hasAlive() && responses.incrementAndGet() < 0);
             TestCluster.await("they have reported repeatedly", () -> responses.get() > 36);
             for (var member : cluster.all()) ok(member.put("k", "v"));
         }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.actd.actors.maintenance.NoSpaceAlarm;
+import io.actd.actors.peer.MessageCodec;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
@@ -100,7 +101,7 @@ class DiskShortageTest {
     void newClusterWithFullDisks_raisesTheAlarmAfterItsVersionIsDecided(@TempDir Path dir) {
         try (var created = TestCluster.withoutLeaseCheckpoints(dir)) {
             // Without announcements, the leader waits for the versions of its peers.
-            created.network.drop(message -> message instanceof PeerMessage.Alive);
+            created.network.drop(message -> MessageCodec.encode(message).hasAlive());
             created.all().forEach(member -> member.volume.freeMib = 200);
             created.all().forEach(TestMember::start);
             var member = created.leader();
@@ -158,8 +159,8 @@ class DiskShortageTest {
         full.volume.freeMib = 270;
         var rejections = new ConcurrentHashMap<Long, Integer>();
         cluster.network.drop(message -> {
-            if (message instanceof PeerMessage.SnapshotAck ack)
-                rejections.merge(ack.body().getTransferId(), 1, Integer::sum);
+            if (message instanceof PeerMessage.Protobuf ack && ack.envelope().hasSnapshotAck())
+                rejections.merge(ack.envelope().getSnapshotAck().getTransferId(), 1, Integer::sum);
             return false;
         });
         awaitShortage(full, "its disk has no room for a snapshot, and it needs 12 MB more");

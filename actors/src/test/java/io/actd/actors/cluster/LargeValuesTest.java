@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.api.LogMemory;
+import io.actd.actors.peer.MessageCodec;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
@@ -34,7 +35,7 @@ class LargeValuesTest {
         try (var cluster = TestCluster.ofThree(dir)) {
             var reported = new AtomicInteger();
             cluster.network.drop(message -> {
-                if (message instanceof PeerMessage.ProposalsRejected) reported.incrementAndGet();
+                if (MessageCodec.encode(message).hasProposalsRejected()) reported.incrementAndGet();
                 return message instanceof PeerMessage.Raft raft
                         && raft.message() instanceof Message.AppendEntriesResponse;
             });

@@ -10,7 +10,7 @@ import io.actd.actors.api.MemberChange;
 import io.actd.actors.bootstrap.ClusterDescription;
 import io.actd.actors.bootstrap.ClusterDescription.DiskStatus;
 import io.actd.actors.bootstrap.ClusterInfoService;
-import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.MessageCodec;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
@@ -19,7 +19,7 @@ import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.Member;
-import io.actd.protocol.api.MemberPromoteRequest;
+import io.actd.protocol.peer.PeerProto;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -58,8 +58,8 @@ class LostDiskTest {
             assertEquals(DiskStatus.MISMATCH, seenBy(other).diskStatus(registered, DISK + 1));
 
             var lost = new AtomicBoolean();
-            cluster.network.drop(message -> message instanceof PeerMessage.LeaderRequest request
-                    && request.request() instanceof MemberPromoteRequest
+            cluster.network.drop(message -> MessageCodec.encode(message).getLeaderBatch().getRequestsList().stream()
+                            .anyMatch(PeerProto.LeaderRequest::hasMemberPromote)
                     && !lost.getAndSet(true));
             var transferee = cluster.join(DISK);
             TestCluster.await("ready", transferee::isReady); // then it is no longer a learner

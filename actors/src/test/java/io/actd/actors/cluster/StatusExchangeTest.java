@@ -7,7 +7,6 @@ import com.google.common.collect.Iterables;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerListener;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.protocol.peer.PeerProto.StatusResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -25,7 +24,7 @@ class StatusExchangeTest {
                     "the peer responds",
                     () -> StatusExchange.hasResponded(
                             asking.statusOf(peer).toCompletableFuture().join()));
-            var responses = new LinkedBlockingQueue<PeerMessage.QueryResponse>();
+            var responses = new LinkedBlockingQueue<PeerMessage.Protobuf>();
             var replay = cluster.network.open(9, new PeerListener() {
                 @Override
                 public void onMessage(PeerMessage message) {}
@@ -34,8 +33,9 @@ class StatusExchangeTest {
                 public void onUnreachable(long unreachable) {}
             });
             replay.introduce(new PeerAddress(asking.memberId(), List.of()));
-            cluster.network.drop(message -> message instanceof PeerMessage.QueryResponse response
-                    && ((StatusResponse) response.body()).getZone().isEmpty()
+            cluster.network.drop(message -> message instanceof PeerMessage.Protobuf response
+                    && response.envelope().hasStatusResponse()
+                    && response.envelope().getStatusResponse().getZone().isEmpty()
                     && responses.add(response));
 
             assertFalse(StatusExchange.hasResponded(
@@ -45,7 +45,7 @@ class StatusExchangeTest {
                 var next = asking.statusOf(peer).toCompletableFuture();
                 replay.send(withZone(late, "late"));
                 var current = Iterables.getLast(responses, late);
-                if (current.id() != late.id()) replay.send(withZone(current, "current"));
+                if (!current.equals(late)) replay.send(withZone(current, "current"));
                 var zone = next.join().getZone();
                 assertNotEquals("late", zone);
                 return zone.equals("current");
@@ -53,11 +53,9 @@ class StatusExchangeTest {
         }
     }
 
-    private static PeerMessage withZone(PeerMessage.QueryResponse response, String zone) {
-        return new PeerMessage.QueryResponse(
-                response.from(),
-                response.to(),
-                response.id(),
-                ((StatusResponse) response.body()).toBuilder().setZone(zone).build());
+    private static PeerMessage withZone(PeerMessage.Protobuf response, String zone) {
+        var changed = response.envelope().toBuilder();
+        changed.getStatusResponseBuilder().setZone(zone);
+        return new PeerMessage.Protobuf(response.from(), response.to(), changed);
     }
 }

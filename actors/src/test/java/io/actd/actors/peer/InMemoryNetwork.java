@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ public final class InMemoryNetwork implements PeerNetwork {
     private final Set<Link> disconnect = ConcurrentHashMap.newKeySet();
     private volatile Predicate<PeerMessage> dropped = message -> false;
     private volatile Predicate<PeerMessage> unsent = message -> false;
+    private volatile UnaryOperator<PeerMessage> replacement = message -> message;
     private volatile BooleanSupplier mayHaveLost = () -> true;
 
     @Override
@@ -72,6 +74,11 @@ public final class InMemoryNetwork implements PeerNetwork {
         dropped = which;
     }
 
+    /** Delivers the result of this function in place of each message from now on. */
+    public void replace(UnaryOperator<PeerMessage> function) {
+        replacement = function;
+    }
+
     /** Reports the matching messages to their sender as unsent. */
     public void reject(Predicate<PeerMessage> which) {
         unsent = which;
@@ -118,7 +125,7 @@ public final class InMemoryNetwork implements PeerNetwork {
             }
             @Nullable PeerListener receiver = listeners.get(to);
             if (receiver == null) self.onUnreachable(to);
-            else receiver.onMessage(arriving(message));
+            else receiver.onMessage(arriving(replacement.apply(message)));
         }
     }
 

@@ -11,7 +11,6 @@ import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.persistence.backend.Backend;
@@ -26,6 +25,7 @@ import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.peer.PeerProto.SnapshotAck;
 import io.actd.raft.Entry;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.CommandPayload;
@@ -61,7 +61,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
     sealed interface Owner {
         record Begin(long peer) implements Owner {}
 
-        record Acknowledged(SnapshotAck ack) implements Owner {}
+        record Acknowledged(long peer, SnapshotAck ack) implements Owner {}
 
         record FromSender(SnapshotSender.Finished finished) implements Owner {}
 
@@ -169,7 +169,8 @@ final class SnapshotTransferFixture implements AutoCloseable {
                     .onAnyMessage(message -> {
                         switch (message) {
                             case Owner.Begin begin -> senders.start(begin.peer());
-                            case Owner.Acknowledged acknowledged -> senders.onAck(acknowledged.ack());
+                            case Owner.Acknowledged acknowledged ->
+                                senders.onAck(acknowledged.peer(), acknowledged.ack());
                             case Owner.StopAll stop -> senders.stopAll();
                             case Owner.FromSender from -> {
                                 if (senders.onFinished(from.finished()))
@@ -200,7 +201,9 @@ final class SnapshotTransferFixture implements AutoCloseable {
             for (var arriving : injectFaults.apply(message)) {
                 switch (arriving) {
                     case SnapshotChunk chunk -> receiver.tell(new SnapshotReceiver.Chunk(chunk));
-                    case SnapshotAck ack -> owner.tell(new Owner.Acknowledged(ack));
+                    case PeerMessage.Protobuf ack ->
+                        owner.tell(new Owner.Acknowledged(
+                                ack.from(), ack.envelope().getSnapshotAck()));
                     default -> throw new AssertionError(arriving);
                 }
             }
@@ -258,9 +261,11 @@ final class SnapshotTransferFixture implements AutoCloseable {
 
     /** Begins a transfer that loses all chunks from this one on, and waits until the earlier ones have arrived. */
     void beginAndStallAt(long seq) {
-        var stalled = kit.createTestProbe(SnapshotAck.class);
+        var stalled = kit.createTestProbe(PeerMessage.class);
         injectFaults(message -> {
-            if (message instanceof SnapshotAck ack && ack.body().getNextSeq() == seq)
+            if (message instanceof PeerMessage.Protobuf ack
+                    && ack.envelope().hasSnapshotAck()
+                    && ack.envelope().getSnapshotAck().getNextSeq() == seq)
                 stalled.ref().tell(ack);
             return message instanceof SnapshotChunk chunk && chunk.seq() >= seq ? List.of() : List.of(message);
         });

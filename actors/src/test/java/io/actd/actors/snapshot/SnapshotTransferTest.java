@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,8 +47,9 @@ class SnapshotTransferTest {
             var maxInFlight = new AtomicLong();
             fixture.injectFaults(message -> {
                 if (message instanceof SnapshotChunk chunk) sent.accumulateAndGet(chunk.seq(), Math::max);
-                if (message instanceof SnapshotAck ack)
-                    wanted.accumulateAndGet(ack.body().getNextSeq(), Math::max);
+                if (message instanceof PeerMessage.Protobuf ack
+                        && ack.envelope().hasSnapshotAck())
+                    wanted.accumulateAndGet(ack.envelope().getSnapshotAck().getNextSeq(), Math::max);
                 maxInFlight.accumulateAndGet(sent.get() + 1 - wanted.get(), Math::max);
                 return List.of(message);
             });

@@ -8,7 +8,9 @@ import io.actd.extensions.OpenedMember;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.extension.ClientActivityResponse;
 import io.actd.protocol.extension.HistoryPosition;
+import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.protocol.peer.PeerProto.MemberReport;
+import io.actd.protocol.peer.PeerProto.ReportRequest;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -55,8 +57,9 @@ public final class ReportExchange {
         member.api()
                 .queries()
                 .serve(
-                        HistoryPosition.class,
-                        after -> CompletableFuture.supplyAsync(() -> exchange.ownReport(after), executor));
+                        Envelope.BodyCase.REPORT_REQUEST,
+                        request -> CompletableFuture.supplyAsync(
+                                () -> exchange.respond(request.getReportRequest()), executor));
         return exchange;
     }
 
@@ -123,15 +126,24 @@ public final class ReportExchange {
         long sentMillis = history.monotonicMillis();
         long sentUnixMillis = clock.epochMillis();
         var after = positions.getOrDefault(peer, HistoryPosition.getDefaultInstance());
-        return member.queries().ask(peer, after, MemberReport.class, timeout).thenApply(response -> {
-            if (response.isEmpty()) return new Observation(MemberReport.getDefaultInstance(), timeout.toMillis(), 0);
-            var report = response.get();
-            long roundTrip = history.monotonicMillis() - sentMillis;
-            history.addReport(peer, report, offset(report.getMonotonicMillis(), sentMillis, roundTrip));
-            positions.put(peer, report.getPosition());
-            return new Observation(
-                    withLastMinute(peer, report), roundTrip, offset(report.getUnixMillis(), sentUnixMillis, roundTrip));
-        });
+        var request = Envelope.newBuilder();
+        request.getReportRequestBuilder().setId(member.nextRequestId()).setAfter(after);
+        return member.queries()
+                .ask(peer, request.build(), timeout)
+                .thenApplyAsync(
+                        response -> {
+                            if (response.isEmpty())
+                                return new Observation(MemberReport.getDefaultInstance(), timeout.toMillis(), 0);
+                            var report = response.get().getReportResponse().getReport();
+                            long roundTrip = history.monotonicMillis() - sentMillis;
+                            history.addReport(peer, report, offset(report.getMonotonicMillis(), sentMillis, roundTrip));
+                            positions.put(peer, report.getPosition());
+                            return new Observation(
+                                    withLastMinute(peer, report),
+                                    roundTrip,
+                                    offset(report.getUnixMillis(), sentUnixMillis, roundTrip));
+                        },
+                        system.executionContext());
     }
 
     /**
@@ -148,6 +160,12 @@ public final class ReportExchange {
                 .clearSamples()
                 .addAllSamples(history.lastMinute(id))
                 .build();
+    }
+
+    private Envelope.Builder respond(ReportRequest request) {
+        var response = Envelope.newBuilder();
+        response.getReportResponseBuilder().setId(request.getId()).setReport(ownReport(request.getAfter()));
+        return response;
     }
 
     private MemberReport ownReport(HistoryPosition after) {

@@ -4,11 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.actd.actors.peer.MessageCodec;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.protocol.EtcdError;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.Entry;
 import io.actd.raft.Message;
@@ -78,15 +76,6 @@ class MessageCodecTest {
         channels.get(2).writeInbound(Unpooled.copiedBuffer(frame, 0, 100));
         channels.get(2).close();
         assertEquals(1_000_000, budget.availablePermits());
-    }
-
-    @Test
-    void errorOfALaterVersion_isNotCapable() {
-        var envelope = Envelope.newBuilder();
-        envelope.getLeaderResponseBuilder().setId(8).setError(99_999);
-        assertEquals(
-                new PeerMessage.LeaderResponse(1, 2, 8, ByteString.EMPTY, EtcdError.NOT_CAPABLE),
-                MessageCodec.decode(envelope.build(), 1, 2));
     }
 
     /** Members of different versions rely on these bytes. */

@@ -1,19 +1,10 @@
 package io.actd.actors.peer.transport;
 
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.actors.peer.PeerMessage.LeaderRequest;
-import io.actd.actors.peer.PeerMessage.LeaderResponse;
-import io.actd.protocol.EtcdError;
-import io.actd.protocol.ServerVersion;
-import io.actd.protocol.api.LeaseKeepAliveRequest;
-import io.actd.protocol.api.LeaseTimeToLiveRequest;
-import io.actd.protocol.api.MemberPromoteRequest;
-import io.actd.protocol.api.MoveLeaderRequest;
-import io.actd.protocol.extension.ClusterEvent;
-import io.actd.protocol.extension.HistoryPosition;
-import io.actd.protocol.peer.PeerProto;
-import io.actd.protocol.peer.PeerProto.MemberReport;
+import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.Entry;
 import io.actd.raft.EntryId;
 import io.actd.raft.Membership;
@@ -26,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 
 /** One message of each kind and shape, from member 1 to member 2. */
 final class SampleMessages {
@@ -36,7 +28,7 @@ final class SampleMessages {
     private SampleMessages() {}
 
     static Stream<PeerMessage> all() {
-        return Stream.concat(raftMessages().map(PeerMessage.Raft::new), others());
+        return Streams.concat(raftMessages().map(PeerMessage.Raft::new), others(), protobufMessages());
     }
 
     private static Stream<Message> raftMessages() {
@@ -64,102 +56,30 @@ final class SampleMessages {
         return Stream.of(
                 new PeerMessage.SnapshotChunk(1, 2, 55, METADATA, 3, true, ByteString.copyFromUtf8("slice"), 20L << 30),
                 new PeerMessage.SnapshotChunk(1, 2, 55, SnapshotMetadata.NONE, 0, false, ByteString.EMPTY, 0),
-                new PeerMessage.SnapshotAck(
-                        1,
-                        2,
-                        PeerProto.SnapshotAck.newBuilder()
-                                .setTransferId(55)
-                                .setNextSeq(4)
-                                .setComplete(true)
-                                .setResumeAfter(ByteString.copyFromUtf8("revision"))
-                                .setAcceptsCheckpoint(true)
-                                .build()),
-                new PeerMessage.SnapshotAck(
-                        1,
-                        2,
-                        PeerProto.SnapshotAck.newBuilder()
-                                .setTransferId(55)
-                                .setNextSeq(2)
-                                .setError("no space left, größer")
-                                .build()),
-                new PeerMessage.Leaving(1, 2, PeerProto.Leaving.getDefaultInstance()),
-                new PeerMessage.Leaving(
-                        1,
-                        2,
-                        PeerProto.Leaving.newBuilder()
-                                .addEvents(ClusterEvent.newBuilder().setId("7"))
-                                .build()),
-                new PeerMessage.Query(
-                        1, 2, -3, HistoryPosition.newBuilder().setSequence(4).build()),
-                new PeerMessage.QueryResponse(
-                        1, 2, -3, MemberReport.newBuilder().setUnixMillis(5).build()),
-                new PeerMessage.Query(1, 2, -4, PeerProto.StatusRequest.getDefaultInstance()),
-                new PeerMessage.QueryResponse(
-                        1,
-                        2,
-                        -4,
-                        PeerProto.StatusResponse.newBuilder()
-                                .setVersion("1.2.3")
-                                .setAppliedIndex(9)
-                                .setZone("a")
-                                .setStopping(true)
-                                .setAwaitsHandover(true)
-                                .setStarting(true)
-                                .setProblem("p")
-                                .setManaged(true)
-                                .build()),
-                new PeerMessage.ProposalsRejected(1, 2, 7, List.of(5L, -6L)),
-                new PeerMessage.HashRequest(1, 2, 100, -1, true),
-                new PeerMessage.HashResponse(
-                        1,
-                        2,
-                        PeerProto.HashResponse.newBuilder()
-                                .setRevision(100)
-                                .setCompactedRevision(90)
-                                .setHash(-7)
-                                .build()),
-                new PeerMessage.HashMismatch(1, 2, 100),
-                new PeerMessage.RecordRequest(
-                        1,
-                        2,
-                        PeerProto.RecordRequest.newBuilder()
-                                .setId(4)
-                                .addKeys(ByteString.copyFromUtf8("key"))
-                                .build()),
-                new PeerMessage.RecordResponse(
-                        1,
-                        2,
-                        PeerProto.RecordResponse.newBuilder()
-                                .setId(4)
-                                .addCopies(PeerProto.RecordResponse.Copy.newBuilder()
-                                        .setKey(ByteString.copyFromUtf8("key")))
-                                .build()),
                 new PeerMessage.RepeatedProposal(
-                        new Message.ForwardedProposal(1, 2, 7, Entry.Type.NORMAL, List.of(payload("put a")))),
-                new PeerMessage.Alive(1, 2, PeerProto.Alive.getDefaultInstance()),
-                new PeerMessage.Alive(
-                        1,
-                        2,
-                        PeerProto.Alive.newBuilder()
-                                .setVersion(new ServerVersion(3, 6).toString())
-                                .addAllPeerUrls(List.of("http://10.0.0.1:2380", "http://[::1]:2380"))
-                                .putRevisions(8, 5)
-                                .setHealth(PeerProto.Health.newBuilder().setCpuMillis(7))
-                                .build()),
-                new LeaderRequest(
-                        1, 2, 8, LeaseKeepAliveRequest.newBuilder().setID(5).build()),
-                new LeaderRequest(1, 2, 8, LeaseTimeToLiveRequest.getDefaultInstance()),
-                new LeaderRequest(
-                        1, 2, 8, MoveLeaderRequest.newBuilder().setTargetID(5).build()),
-                new LeaderRequest(
-                        1, 2, 8, MemberPromoteRequest.newBuilder().setID(5).build()),
-                new LeaderResponse(1, 2, 8, ByteString.copyFromUtf8("a"), null),
-                new PeerMessage.LeaderBatch(
-                        1,
-                        2,
-                        List.of(new LeaderRequest(1, 2, 8, LeaseTimeToLiveRequest.getDefaultInstance())),
-                        List.of(new LeaderResponse(1, 2, 9, ByteString.EMPTY, EtcdError.NOT_LEADER))),
-                new LeaderResponse(1, 2, 8, ByteString.EMPTY, EtcdError.LEASE_NOT_FOUND));
+                        new Message.ForwardedProposal(1, 2, 7, Entry.Type.NORMAL, List.of(payload("put a")))));
+    }
+
+    private static Stream<PeerMessage> protobufMessages() {
+        return Stream.of(
+                        "term: 7 proposals_rejected { request_ids: 5 }",
+                        "snapshot_ack { transfer_id: 55 next_seq: 4 }",
+                        "leader_request { id: 8 lease_keep_alive { ID: 5 } }",
+                        "leader_response { id: 8 response: 'a' }",
+                        "leader_batch { requests { id: 8 move_leader {} } responses { id: 9 error: 1 } }",
+                        "alive { version: '3.6.0' }",
+                        "leaving {}",
+                        "hash_request { revision: 100 }",
+                        "hash_response { revision: 100 hash: 7 }",
+                        "hash_mismatch { revision: 100 }",
+                        "status_request { id: 4 }",
+                        "status_response { id: 4 }",
+                        "report_request { id: 3 }",
+                        "report_response { id: 3 }",
+                        "record_request { id: 2 keys: 'k' }",
+                        "record_response { id: 2 }")
+                .map(text -> new PeerMessage.Protobuf(
+                        1, 2, Assertions.assertDoesNotThrow(() -> TextFormat.parse(text, Envelope.class))));
     }
 
     /** An append of term 7. Its first entry is one after {@code previous}, its last is a conf change. */

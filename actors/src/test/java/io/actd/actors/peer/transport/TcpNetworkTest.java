@@ -12,6 +12,7 @@ import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.peer.PeerProto;
+import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TcpProxy;
 import java.net.InetAddress;
@@ -75,9 +76,11 @@ class TcpNetworkTest {
         assertEquals(sent, received);
         one.await(() -> one.toPeers.usedBytes() == 0);
 
-        one.transport.send(new PeerMessage.Leaving(1, 2, PeerProto.Leaving.getDefaultInstance()));
+        var leaving = new PeerMessage.Protobuf(
+                1, 2, Envelope.newBuilder().setLeaving(PeerProto.Leaving.getDefaultInstance()));
+        one.transport.send(leaving);
         one.close();
-        assertEquals(new PeerMessage.Leaving(1, 2, PeerProto.Leaving.getDefaultInstance()), two.receive());
+        assertEquals(leaving, two.receive());
     }
 
     @Test

@@ -164,10 +164,12 @@ public final class RaftInvariants {
 
     /** Checks a peer message; call for every message when it is sent. */
     public void onSent(PeerMessage message) {
-        if (message instanceof PeerMessage.SnapshotAck ack
-                && !ack.body().getResumeAfter().isEmpty()) {
-            if (ack.body().getComplete()) transfers.merge(CoverageEvent.TRANSFER_RESUMED, 1L, Long::sum);
-            if (!ack.body().getError().isEmpty())
+        if (message instanceof PeerMessage.Protobuf ack
+                && ack.envelope().hasSnapshotAck()
+                && !ack.envelope().getSnapshotAck().getResumeAfter().isEmpty()) {
+            if (ack.envelope().getSnapshotAck().getComplete())
+                transfers.merge(CoverageEvent.TRANSFER_RESUMED, 1L, Long::sum);
+            if (!ack.envelope().getSnapshotAck().getError().isEmpty())
                 transfers.merge(CoverageEvent.RESUMED_TRANSFER_REJECTED, 1L, Long::sum);
         }
         if (!(message instanceof PeerMessage.Raft raft)) return;

@@ -1,9 +1,11 @@
 package io.actd.simulation.cluster;
 
+import com.google.common.collect.Lists;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.protocol.peer.PeerProto.StatusResponse;
+import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.EntryId;
 import io.actd.raft.Message;
+import java.util.List;
 
 /** Turns peer messages into digests and short texts that are the same in every run. */
 final class MessageText {
@@ -16,32 +18,8 @@ final class MessageText {
                     case PeerMessage.Raft raft -> digest(raft.message());
                     case PeerMessage.SnapshotChunk chunk ->
                         mix(101, chunk.metadata().index(), chunk.seq());
-                    case PeerMessage.SnapshotAck ack ->
-                        mix(102, ack.body().getNextSeq(), ack.body().getComplete() ? 1 : 0);
-                    case PeerMessage.Alive alive -> 103;
-
-                    case PeerMessage.Leaving leaving -> 106;
-                    case PeerMessage.Query query -> 110;
-                    case PeerMessage.QueryResponse response ->
-                        mix(111, response.body() instanceof StatusResponse status ? status.getAppliedIndex() : 0, 0);
-                    case PeerMessage.HashResponse response ->
-                        mix(108, response.body().getRevision(), response.body().getHash());
-                    case PeerMessage.CorruptionCheck check -> mix(108, check.hashCode(), 0);
-                    case PeerMessage.RecordRequest request ->
-                        mix(120, request.body().getKeysCount(), 0);
-                    case PeerMessage.RecordResponse response ->
-                        mix(121, response.body().getCopiesCount(), 0);
                     case PeerMessage.RepeatedProposal repeated -> mix(109, digest(repeated.proposal()), 0);
-                    case PeerMessage.ProposalsRejected rejected ->
-                        mix(107, rejected.term(), rejected.requestIds().size());
-                    case PeerMessage.LeaderRequest request ->
-                        mix(
-                                104,
-                                request.requestId(),
-                                request.request().getClass().getSimpleName().hashCode());
-                    case PeerMessage.LeaderBatch batch ->
-                        mix(120, batch.requests().size(), batch.responses().size());
-                    case PeerMessage.LeaderResponse response -> mix(105, response.requestId(), 0);
+                    case PeerMessage.Protobuf other -> of(other.envelope()).hashCode();
                 };
         return mix(message.from(), message.to(), body);
     }
@@ -88,33 +66,40 @@ final class MessageText {
                     case PeerMessage.SnapshotChunk chunk ->
                         "SnapshotChunk " + chunk.metadata().index() + " #" + chunk.seq()
                                 + (chunk.last() ? " last" : "");
-                    case PeerMessage.SnapshotAck ack ->
-                        "SnapshotAck #" + ack.body().getNextSeq() + (ack.body().getComplete() ? " complete" : "")
-                                + ack.body().getError();
-                    case PeerMessage.Alive alive -> "Alive";
-
-                    case PeerMessage.Leaving leaving -> "Leaving";
-                    case PeerMessage.Query query ->
-                        "Query " + query.body().getClass().getSimpleName();
-                    case PeerMessage.QueryResponse response ->
-                        response.body().getClass().getSimpleName();
-                    case PeerMessage.HashResponse response ->
-                        "HashResponse " + response.body().getAllFields().values();
-                    case PeerMessage.CorruptionCheck check -> check.toString();
-                    case PeerMessage.RecordRequest request ->
-                        "asks for records: " + request.body().getKeysCount();
-                    case PeerMessage.RecordResponse response ->
-                        "sends records: " + response.body().getCopiesCount();
                     case PeerMessage.RepeatedProposal repeated -> "again " + of(repeated.proposal());
-                    case PeerMessage.ProposalsRejected rejected ->
-                        "Refused " + rejected.requestIds().size();
-                    case PeerMessage.LeaderRequest request ->
-                        "LeaderRequest " + request.request().getClass().getSimpleName();
-                    case PeerMessage.LeaderBatch batch ->
-                        "LeaderBatch "
-                                + (batch.requests().size() + batch.responses().size());
-                    case PeerMessage.LeaderResponse response -> "LeaderResponse " + response.error();
+                    case PeerMessage.Protobuf other ->
+                        of(other.envelope()) + other.envelope().getSnapshotAck().getError();
                 };
+    }
+
+    private static String of(Envelope in) {
+        List<?> details =
+                switch (in.getBodyCase()) {
+                    case SNAPSHOT_ACK ->
+                        List.of(
+                                in.getSnapshotAck().getNextSeq(),
+                                in.getSnapshotAck().getComplete());
+                    case STATUS_RESPONSE -> List.of(in.getStatusResponse().getAppliedIndex());
+                    case HASH_REQUEST -> List.of(in.getHashRequest().getRevision());
+                    case HASH_RESPONSE ->
+                        List.of(
+                                in.getHashResponse().getRevision(),
+                                in.getHashResponse().getHash());
+                    case RECORD_REQUEST -> List.of(in.getRecordRequest().getKeysCount());
+                    case RECORD_RESPONSE -> List.of(in.getRecordResponse().getCopiesCount());
+                    case PROPOSALS_REJECTED ->
+                        List.of(in.getTerm(), in.getProposalsRejected().getRequestIdsCount());
+                    case LEADER_BATCH ->
+                        List.of(
+                                Lists.transform(
+                                        in.getLeaderBatch().getRequestsList(),
+                                        request -> request.getId() + " " + request.getRequestCase()),
+                                Lists.transform(
+                                        in.getLeaderBatch().getResponsesList(),
+                                        response -> response.getId() + " error " + response.getError()));
+                    default -> List.of();
+                };
+        return in.getBodyCase() + " " + details;
     }
 
     private static String of(Message message) {

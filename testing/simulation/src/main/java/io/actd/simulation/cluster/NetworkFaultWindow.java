@@ -82,7 +82,9 @@ public final class NetworkFaultWindow {
             case PeerMessage.RepeatedProposal repeated -> payloadBytes(new PeerMessage.Raft(repeated.proposal()));
             case PeerMessage.SnapshotChunk chunk -> chunk.bytes().size();
 
-            case PeerMessage.RecordResponse response -> response.body().getSerializedSize();
+            case PeerMessage.Protobuf other
+            when other.envelope().hasRecordResponse() ->
+                other.envelope().getRecordResponse().getSerializedSize();
             default -> 0;
         };
     }

@@ -39,9 +39,6 @@ class PeerFrameFuzzTest extends FuzzTarget {
                 envelope.getInstallSnapshotBuilder().setLearners(0, 1);
             if (envelope.hasSnapshotChunk())
                 envelope.getSnapshotChunkBuilder().getMetadataBuilder().setLearners(0, 1);
-            if (envelope.hasLeaderRequest()) envelope.getLeaderRequestBuilder().setMoveLeader(ByteString.EMPTY);
-            if (envelope.hasLeaderBatch())
-                envelope.getLeaderBatchBuilder().getRequestsBuilder(0).setMoveLeader(ByteString.EMPTY);
             seeds.add(MessageCodec.encode(MessageCodec.decode(envelope.build(), 1, 2))
                     .toByteArray());
         }
