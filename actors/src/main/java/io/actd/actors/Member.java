@@ -278,9 +278,15 @@ public final class Member {
         judge(null);
         return Behaviors.receive(Command.class)
                 .onAnyMessage(handler::apply)
-                .onSignal(Terminated.class, signal -> exit(logFatal(new ActorFailedException(signal))))
+                .onSignal(Terminated.class, this::onTerminated)
                 .onSignal(PostStop.class, signal -> closeFiles())
                 .build();
+    }
+
+    private Behavior<Command> onTerminated(Terminated signal) {
+        ActorRef<?> actor = signal.getRef();
+        boolean recoverable = actor.equals(startDriver) || (running != null && running.recoverable.contains(actor));
+        return exit(logFatal(new ActorFailedException(signal, recoverable)));
     }
 
     private ServiceStatus status() {

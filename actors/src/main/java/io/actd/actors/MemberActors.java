@@ -46,6 +46,7 @@ import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.RaftConfig;
 import io.actd.statemachine.cluster.ConfChanges;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -99,6 +100,9 @@ final class MemberActors {
 
     /** Null for a moment after the applier has started. */
     volatile @Nullable ActorRef<StoreRepairer.Command> repairer;
+
+    /** These actors are not restarted alone, but the member can rebuild their state from its files. */
+    final Set<ActorRef<?>> recoverable;
 
     private boolean announcesLeaving;
 
@@ -158,6 +162,7 @@ final class MemberActors {
                 RaftNode.create(raftNodeDependencies(snapshots, walReader)),
                 "raft-node",
                 DispatcherSelector.fromConfig("actd.raft-dispatcher"));
+        this.recoverable = Set.of(raftNode, walReader, receiver);
         this.queries = new PeerQueries(identity.memberId(), peers, context.getSystem());
         this.statuses =
                 new StatusExchange(facade, config, queries, context.getSystem().executionContext());

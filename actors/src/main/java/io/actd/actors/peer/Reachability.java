@@ -2,6 +2,7 @@ package io.actd.actors.peer;
 
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The peers as Pekko Cluster sees them: advice for a {@code MembershipController}, and a metric. It never affects a quorum.
@@ -21,12 +22,13 @@ public record Reachability(boolean joined, List<Peer> peers) {
      * The status of one peer.
      *
      * @param address the address of its actor system
-     * @param state Pekko's member status, or {@code Absent} if the Pekko cluster does not know it or has downed it
+     * @param state Pekko's member status, or null if the Pekko cluster does not know it or has downed it
      * @param reachable whether it is in the Pekko cluster, no node reports it as unreachable, and this member is connected to it
      * @param zone empty if it has none, or is absent
      * @param outdated whether another node runs a newer release
      */
-    public record Peer(long memberId, String address, String state, boolean reachable, String zone, boolean outdated) {}
+    public record Peer(
+            long memberId, String address, @Nullable String state, boolean reachable, String zone, boolean outdated) {}
 
     /** Returns whether that member is known and reachable. */
     public boolean isReachable(long memberId) {
@@ -45,8 +47,8 @@ public record Reachability(boolean joined, List<Peer> peers) {
 
     /** Returns Pekko's status of that member, {@code Unreachable} or {@code Absent}. */
     public String stateOf(long memberId) {
-        var state = find(memberId).map(Peer::state).orElse("Absent");
-        return isReachable(memberId) || state.equals("Absent") ? state : "Unreachable";
+        var state = find(memberId).map(Peer::state);
+        return state.map(known -> isReachable(memberId) ? known : "Unreachable").orElse("Absent");
     }
 
     private Optional<Peer> find(long memberId) {

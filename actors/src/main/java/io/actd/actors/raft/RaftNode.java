@@ -153,12 +153,13 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
 
     @Override
     public Behavior<Command> onSignal(Signal signal) {
-        return failWithChild(signal);
+        return failWithChild(signal, driver.applier);
     }
 
-    /** Fails the node if its WAL writer or its applier has failed. */
-    static Behavior<Command> failWithChild(Signal signal) {
-        if (signal instanceof ChildFailed failed) throw new ActorFailedException(failed);
+    /** Fails the node if its WAL writer or its applier has failed. Only the applier is recoverable. */
+    static Behavior<Command> failWithChild(Signal signal, ActorRef<?> applier) {
+        if (signal instanceof ChildFailed failed)
+            throw new ActorFailedException(failed, applier.equals(failed.getRef()));
         return Behaviors.unhandled();
     }
 

@@ -38,7 +38,7 @@ abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Com
 
     @Override
     public final Behavior<RaftNode.Command> onSignal(Signal signal) {
-        return RaftNode.failWithChild(signal);
+        return RaftNode.failWithChild(signal, driver.applier);
     }
 
     /** Handles a message, and passes whatever all roles have in common to {@link RaftDriver#on}. */

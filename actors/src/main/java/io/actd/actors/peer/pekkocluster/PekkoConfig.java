@@ -99,10 +99,8 @@ public final class PekkoConfig {
     }
 
     private static Optional<PeerUrl> canonical(List<String> urls, boolean onlyTls) {
-        return PeerUrl.forArtery(urls.stream()
-                        .filter(text -> !onlyTls || text.startsWith("https:"))
-                        .toList())
-                .stream()
+        return PeerUrl.forArtery(urls).stream()
+                .filter(url -> !onlyTls || url.tls())
                 .findFirst();
     }
 

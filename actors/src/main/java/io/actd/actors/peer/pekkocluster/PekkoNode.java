@@ -108,7 +108,7 @@ final class PekkoNode {
                 .filter(other -> other.address().equals(address))
                 .findAny()
                 .orElse(null);
-        if (node == null) return new Reachability.Peer(memberId, address.toString(), "Absent", false, "", false);
+        if (node == null) return new Reachability.Peer(memberId, address.toString(), null, false, "", false);
         var zone = node.getRoles().stream()
                 .filter(role -> role.startsWith(PekkoConfig.ZONE_ROLE))
                 .map(role -> role.substring(PekkoConfig.ZONE_ROLE.length()))

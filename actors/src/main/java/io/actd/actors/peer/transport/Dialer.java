@@ -45,7 +45,7 @@ record Dialer(PeerIo io, TlsProvider tls, RateLimitedLogger log) {
                     var channel = connect(url);
                     result.whenComplete((done, error) -> {
                         if (error != null && channel.isOpen()) channel.close();
-                        if (error != null) logRejection(url, String.valueOf(error.getMessage()));
+                        if (error instanceof HandshakeRejectedException rejected) logRejection(url, rejected);
                     });
                     if (result.isDone()) return;
                     onConnected.run();
@@ -60,14 +60,16 @@ record Dialer(PeerIo io, TlsProvider tls, RateLimitedLogger log) {
         return result;
     }
 
-    /** Scripts such as Bitnami's search the log of a trial start for etcd's texts, and for the field {@code error}. */
-    private void logRejection(PeerUrl url, String error) {
-        var text = "failed to connect to " + url + ": " + error;
-        if (error.equals(SecretHandshake.MISMATCH)) log.warn("secret " + url, text);
-        else if (error.equals(TcpNetwork.SENDER_REMOVED))
-            log.warn("removed " + url, text, "the member has been permanently removed from the cluster");
-        else if (error.startsWith(TcpNetwork.CLUSTER_MISMATCH))
-            log.warn("cluster " + url, text, TcpNetwork.CLUSTER_MISMATCH);
+    /** Logs a rejection that needs an operator. Scripts such as Bitnami's search the log of a trial start for etcd's texts, and for the field {@code error}. */
+    private void logRejection(PeerUrl url, HandshakeRejectedException error) {
+        var subject = error.reason + " " + url;
+        var text = "failed to connect to " + url + ": " + error.getMessage();
+        switch (error.reason) {
+            case WRONG_SECRET -> log.warn(subject, text);
+            case SENDER_REMOVED -> log.warn(subject, text, "the member has been permanently removed from the cluster");
+            case CLUSTER_MISMATCH -> log.warn(subject, text, error.reason.text);
+            case OTHER -> {}
+        }
     }
 
     /** Tries each address of the host in turn. */
@@ -132,7 +134,7 @@ record Dialer(PeerIo io, TlsProvider tls, RateLimitedLogger log) {
         protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) throws IOException {
             if (!requested || result.isDone()) throw new IOException("unexpected frame");
             var response = HandshakeResponse.parseFrom(frame.nioBuffer());
-            if (!response.getError().isEmpty()) throw new IOException(response.getError());
+            if (!response.getError().isEmpty()) throw new HandshakeRejectedException(response);
             var value = onResponse.apply(context.channel(), response);
             context.pipeline().remove(this);
             result.complete(value);

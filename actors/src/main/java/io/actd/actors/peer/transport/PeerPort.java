@@ -2,6 +2,7 @@ package io.actd.actors.peer.transport;
 
 import io.actd.actors.peer.PeerUrl;
 import io.actd.actors.peer.RateLimitedLogger;
+import io.actd.actors.peer.transport.HandshakeRejectedException.Reason;
 import io.actd.protocol.peer.PeerProto.HandshakeRequest;
 import io.actd.protocol.peer.PeerProto.HandshakeResponse;
 import io.netty.bootstrap.ServerBootstrap;
@@ -107,7 +108,7 @@ final class PeerPort {
         if (channel.isOpen() && (error instanceof DecoderException || error instanceof SSLException)) {
             var remote = channel.remoteAddress();
             var subject = remote instanceof InetSocketAddress tcp ? tcp.getHostString() : "unix";
-            if (SecretHandshake.MISMATCH.equals(error.getMessage())) subject += " secret";
+            if (error instanceof HandshakeRejectedException rejected) subject += " " + rejected.reason;
             log.warn(subject, "rejected connection on peer endpoint from " + remote + ": " + PeerIo.describe(error));
         }
         channel.close();
@@ -218,7 +219,8 @@ final class PeerPort {
                         .remove(this);
             } else if (ArteryRelay.isPreface(preface)) {
                 suspended = true;
-                if (tls.secret().isRequired() && !secretInTls) throw new DecoderException(SecretHandshake.MISMATCH);
+                if (tls.secret().isRequired() && !secretInTls)
+                    throw new HandshakeRejectedException(Reason.WRONG_SECRET);
                 if (!relay.isReady()) {
                     context.close(); // the peer's Artery connects again
                     return;
@@ -273,9 +275,9 @@ final class PeerPort {
             received = true;
             if (!authenticated) {
                 context.writeAndFlush(HandshakeResponse.newBuilder()
-                        .setError(SecretHandshake.MISMATCH)
+                        .setError(Reason.WRONG_SECRET.text)
                         .build());
-                throw new DecoderException(SecretHandshake.MISMATCH);
+                throw new HandshakeRejectedException(Reason.WRONG_SECRET);
             }
             onRequest.accept(context.channel(), HandshakeRequest.parseFrom(frame.nioBuffer()));
             if (context.pipeline().get(PeerConnection.class) == null) return;

@@ -1,13 +1,13 @@
 package io.actd.actors.peer.transport;
 
 import com.google.common.primitives.Bytes;
+import io.actd.actors.peer.transport.HandshakeRejectedException.Reason;
 import io.actd.actors.peer.transport.PeerSecret.Purpose;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One side of the mutual challenge-response authentication with the {@link PeerSecret}. Passes on no byte until it has succeeded, and
- * then leaves the pipeline. Throws a {@link DecoderException} with the message {@link #MISMATCH} if it fails.
+ * then leaves the pipeline. Throws a {@link HandshakeRejectedException} if it fails.
  *
  * <pre>
  *   client ── "acts", nonce ──▶ server
@@ -34,7 +34,6 @@ final class SecretHandshake extends ByteToMessageDecoder {
     static final int PREFACE = 0x61637473;
 
     static final int NONCE_BYTES = 32;
-    static final String MISMATCH = "peer secret is wrong or missing: all members need the same --peer-secret-file";
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -91,7 +90,7 @@ final class SecretHandshake extends ByteToMessageDecoder {
     private void onProof(ChannelHandlerContext context, byte[] covered, byte[] proof) {
         failed = !secret.verify(client ? Purpose.SERVER : Purpose.CLIENT, covered, proof);
         if (!client) send(context, failed ? new byte[PeerSecret.PROOF_BYTES] : secret.prove(Purpose.SERVER, covered));
-        if (failed) throw new DecoderException(MISMATCH);
+        if (failed) throw new HandshakeRejectedException(Reason.WRONG_SECRET);
         onSuccess.run();
         context.pipeline().remove(this);
     }

@@ -10,6 +10,7 @@ import io.actd.actors.peer.RateLimitedLogger;
 import io.actd.actors.peer.pekkocluster.PekkoCluster;
 import io.actd.actors.peer.pekkocluster.PekkoConfig;
 import io.actd.actors.peer.pekkocluster.ReachabilityMonitor;
+import io.actd.actors.peer.transport.HandshakeRejectedException.Reason;
 import io.actd.actors.supervision.Supervision;
 import io.actd.persistence.environment.Environment;
 import io.actd.protocol.join.ClusterInfoRequest;
@@ -41,11 +42,6 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class TcpNetwork implements PeerNetwork, AutoCloseable {
-    /** Begins the error for a member of another cluster or incarnation. The text is etcd's. */
-    static final String CLUSTER_MISMATCH = "cluster ID mismatch";
-
-    /** The error for a removed member. It avoids etcd's text, which in a log means that the logging member was removed. */
-    static final String SENDER_REMOVED = "the dialing member was removed";
 
     /** Defined in {@code peer.conf}. */
     private static final String SHUTDOWN_PHASE = "stop-peers";
@@ -125,7 +121,8 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
             onOtherIncarnation.accept(sender.getPeerUrlsList());
         }
         var error = check(request, open.hello());
-        if (error == null && open.context.listener().wasRemoved(sender.getMemberId())) error = SENDER_REMOVED;
+        if (error == null && open.context.listener().wasRemoved(sender.getMemberId()))
+            error = Reason.SENDER_REMOVED.text;
         if (error == null) {
             open.accept(channel, request);
             return;
@@ -142,7 +139,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     private static @Nullable String check(OpenChannel request, Hello self) {
         var sender = request.getSender();
         if (sender.getIncarnationId() != self.getIncarnationId()) {
-            return CLUSTER_MISMATCH
+            return Reason.CLUSTER_MISMATCH.text
                     + String.format(
                             ": member %x has incarnation %x, member %x has %x; restart the wrong one with an empty data directory",
                             sender.getMemberId(),
