@@ -189,7 +189,7 @@ final class Failover {
         if (lifetime != null) lifetime.onRefused().accept(type);
         call.fail(new RpcException(
                 type == ClientType.ETCD_GO
-                        ? new GrpcStatus(GrpcStatus.UNAVAILABLE, NO_CONNECTION, 0, error.text())
+                        ? new GrpcStatus(GrpcStatus.UNAVAILABLE, NO_CONNECTION, 0, error.text(), null)
                         : GrpcStatus.of(error)));
     }
 

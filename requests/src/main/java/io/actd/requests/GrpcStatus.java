@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The final status of a call, as the client sees it.
@@ -16,8 +17,14 @@ import java.util.stream.Stream;
  * @param message not yet percent-encoded
  * @param retryAfterMillis how long the client should wait before it repeats a request that was not executed; 0 for no hint
  * @param reason the actual error if the client needs another text as the message; otherwise empty
+ * @param error the error whose text is the whole message; null if there is none
  */
-public record GrpcStatus(int code, String message, long retryAfterMillis, String reason) {
+public record GrpcStatus(
+        int code,
+        String message,
+        long retryAfterMillis,
+        String reason,
+        @Nullable EtcdError error) {
     // The status codes that the API layer produces itself, as gRPC numbers them.
     public static final int CANCELLED = 1;
     public static final int UNKNOWN = 2;
@@ -45,12 +52,12 @@ public record GrpcStatus(int code, String message, long retryAfterMillis, String
 
     /** Creates a status without a retry hint. */
     public GrpcStatus(int code, String message) {
-        this(code, message, 0, "");
+        this(code, message, 0, "", null);
     }
 
     /** Returns a copy with this retry hint, rounded up to milliseconds. */
     public GrpcStatus retryAfter(Duration delay) {
-        return new GrpcStatus(code, message, Math.ceilDiv(delay.toNanos(), 1_000_000), reason);
+        return new GrpcStatus(code, message, Math.ceilDiv(delay.toNanos(), 1_000_000), reason, error);
     }
 
     /** Returns the trailers that gRPC sends besides the code and the message. */
@@ -65,7 +72,7 @@ public record GrpcStatus(int code, String message, long retryAfterMillis, String
     }
 
     public static GrpcStatus of(EtcdError error) {
-        return new GrpcStatus(error.code(), error.text());
+        return new GrpcStatus(error.code(), error.text(), 0, "", error);
     }
 
     public static GrpcStatus unimplemented(String message) {
@@ -89,6 +96,6 @@ public record GrpcStatus(int code, String message, long retryAfterMillis, String
 
     /** Returns whether the call has failed because of overload, a rate limit or a quota. */
     public boolean isRejection() {
-        return code == RESOURCE_EXHAUSTED || message.equals(EtcdError.TOO_MANY_REQUESTS.text());
+        return code == RESOURCE_EXHAUSTED || error == EtcdError.TOO_MANY_REQUESTS;
     }
 }

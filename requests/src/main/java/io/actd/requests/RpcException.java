@@ -48,6 +48,8 @@ public final class RpcException extends RuntimeException {
         return switch (failure) {
             case RpcException known -> known;
             case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
+            case RequestException rejected
+            when rejected.toFailure().detail().isEmpty() -> new RpcException(rejected.error());
             case RequestException rejected ->
                 new RpcException(
                         new GrpcStatus(rejected.error().code(), Objects.requireNonNull(rejected.getMessage())));
@@ -72,7 +74,7 @@ public final class RpcException extends RuntimeException {
 
     /** Returns whether this is the error, without a detail. */
     public boolean is(EtcdError error) {
-        return status.code() == error.code() && status.message().equals(error.text());
+        return status.code() == error.code() && status.error() == error;
     }
 
     /** Returns the same error with a hint when to retry. */
@@ -87,6 +89,7 @@ public final class RpcException extends RuntimeException {
                 || status.message().startsWith("actd:");
         return keepsCode
                 ? this
-                : new RpcException(new GrpcStatus(GrpcStatus.UNKNOWN, status.message(), status.retryAfterMillis(), ""));
+                : new RpcException(new GrpcStatus(
+                        GrpcStatus.UNKNOWN, status.message(), status.retryAfterMillis(), "", status.error()));
     }
 }
