@@ -1,5 +1,6 @@
 package io.actd.node;
 
+import io.actd.extensions.TerminalText;
 import io.actd.node.config.ConfigValidator;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
@@ -20,6 +21,7 @@ import io.actd.node.server.Node;
 import io.actd.node.server.NodeExit;
 import io.actd.node.server.StartupException;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.protocol.ServerVersion;
 import io.actd.raft.invariant.Invariant;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -134,7 +136,11 @@ public final class Main {
         }
         var settings = applyFileOrEnvironment(table, commandLine, environment);
         if (!terminal || LogSettings.isConfigured(settings::isSet)) configureLog(LogSettings.from(settings));
-        log().atInfo().addKeyValue("args", CommandLine.redact(args)).log("Running: ");
+        log().atInfo()
+                .addKeyValue("args", CommandLine.redact(args))
+                .addArgument(new TerminalText(
+                        "actd " + ServerVersion.ACTD + " is starting. For the full log, add --log-format=console."))
+                .log("Running: ");
         ConfigValidator.check(settings);
         var config = NodeConfig.of(settings);
         var failpoints = new Failpoints();
@@ -160,7 +166,7 @@ public final class Main {
                 : environment.getOrDefault("ETCD_CONFIG_FILE", "");
         if (!file.isEmpty()) {
             log().atInfo()
-                    .addMarker(LogLevels.PROGRESS)
+                    .addArgument(TerminalText.SHOWN)
                     .addKeyValue("path", file)
                     .log("loaded server configuration, other configuration command line flags and environment "
                             + "variables will be ignored if provided");

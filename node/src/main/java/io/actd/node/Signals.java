@@ -1,5 +1,6 @@
 package io.actd.node;
 
+import io.actd.extensions.TerminalText;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -28,7 +29,10 @@ final class Signals {
     private static void onSignal(int number, String description, AtomicBoolean stopping, Runnable stop) {
         if (!stopping.compareAndSet(false, true)) Runtime.getRuntime().halt(128 + number);
         var status = number == SIGTERM || ProcessHandle.current().pid() == 1 ? 0 : 128 + number;
-        log.atInfo().addKeyValue("signal", description).log("received signal; shutting down");
+        log.atInfo()
+                .addKeyValue("signal", description)
+                .addArgument(new TerminalText("The member is shutting down."))
+                .log("received signal; shutting down");
         // The signal thread is a daemon: if it ran the shutdown, the JVM would exit as soon as the member has
         // stopped.
         Thread.ofPlatform().name("shutdown").daemon(false).start(() -> {

@@ -5,6 +5,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 
 import com.google.common.hash.Hashing;
 import com.google.common.io.Resources;
+import io.actd.extensions.TerminalText;
 import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.http.HttpResponses;
 import java.io.IOException;
@@ -127,7 +128,10 @@ record ConsoleEndpoint(ActorSystem<?> system) implements HttpHandler {
     public void onListening(List<String> urls) {
         for (var url : urls) {
             if (url.startsWith("http"))
-                log.atInfo().addKeyValue("url", url + "/ui/").log("serving the web console");
+                log.atInfo()
+                        .addKeyValue("url", url + "/ui/")
+                        .addArgument(new TerminalText("  Console         " + url + "/ui/"))
+                        .log("serving the web console");
         }
     }
 

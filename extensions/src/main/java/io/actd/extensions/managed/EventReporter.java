@@ -1,5 +1,6 @@
 package io.actd.extensions.managed;
 
+import io.actd.extensions.TerminalText;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.extension.ManagedMembership;
 import io.actd.protocol.extension.MembershipEvent;
@@ -32,6 +33,7 @@ final class EventReporter {
                     .addKeyValue("member-id", MemberIds.hex(event.getMemberId()))
                     .addKeyValue("member-name", event.getName())
                     .addKeyValue("reason", event.getReason())
+                    .addArgument(TerminalText.SHOWN)
                     .log("managed membership changed");
         }
         reportedVersion = managed.getVersion();

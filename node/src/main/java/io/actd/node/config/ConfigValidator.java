@@ -1,6 +1,7 @@
 package io.actd.node.config;
 
 import io.actd.actors.peer.PeerMessage;
+import io.actd.extensions.TerminalText;
 import io.actd.extensions.Url;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FeatureGate;
@@ -329,6 +330,7 @@ public final class ConfigValidator {
         if (settings.text("name").equals("default")) {
             log.atWarn()
                     .addKeyValue("name", "default")
+                    .addArgument(TerminalText.HIDDEN) // it would greet everybody who runs actd without flags
                     .log("the member has the default name, set --name to tell members apart");
         }
         var cost = settings.number("bcrypt-cost");

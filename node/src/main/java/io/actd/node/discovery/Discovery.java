@@ -2,9 +2,9 @@ package io.actd.node.discovery;
 
 import com.google.protobuf.ByteString;
 import io.actd.extensions.BadValueException;
+import io.actd.extensions.TerminalText;
 import io.actd.extensions.Url;
 import io.actd.node.config.DiscoveryFlags;
-import io.actd.node.log.LogLevels;
 import io.actd.node.rpc.RpcClient;
 import io.actd.node.rpc.RpcException;
 import io.actd.persistence.identity.MemberIds;
@@ -83,7 +83,7 @@ public final class Discovery {
             if (initialMembers.size() > known) {
                 known = initialMembers.size();
                 log.atInfo()
-                        .addMarker(LogLevels.PROGRESS)
+                        .addArgument(TerminalText.SHOWN)
                         .addKeyValue("discovery-token", flags.token())
                         .addKeyValue("found-peers", known)
                         .addKeyValue("needed-peers", size - known)

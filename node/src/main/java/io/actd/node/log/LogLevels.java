@@ -11,9 +11,6 @@ public final class LogLevels {
     /** Marks an error as {@code fatal}: the process exits right after logging it. */
     public static final Marker FATAL = MarkerFactory.getMarker("FATAL");
 
-    /** Marks an info line that explains a slow or surprising start. A terminal shows it, unlike most info lines. */
-    public static final Marker PROGRESS = MarkerFactory.getMarker("PROGRESS");
-
     private LogLevels() {}
 
     /**
@@ -37,12 +34,8 @@ public final class LogLevels {
     }
 
     static boolean isFatal(ILoggingEvent event) {
-        return hasMarker(event, FATAL);
-    }
-
-    static boolean hasMarker(ILoggingEvent event, Marker marker) {
         var markers = event.getMarkerList();
-        return markers != null && markers.contains(marker);
+        return markers != null && markers.contains(FATAL);
     }
 
     static String name(ILoggingEvent event) {

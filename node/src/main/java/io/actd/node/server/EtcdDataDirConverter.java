@@ -1,9 +1,9 @@
 package io.actd.node.server;
 
 import com.google.common.hash.Hashing;
+import io.actd.extensions.TerminalText;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.extension.Extensions;
-import io.actd.node.log.LogLevels;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
@@ -115,7 +115,7 @@ final class EtcdDataDirConverter {
                     .map(each -> MemberIds.hex(each.getID()) + "=" + String.join(",", each.getPeerURLsList()))
                     .toList();
             log.atInfo()
-                    .addMarker(LogLevels.PROGRESS)
+                    .addArgument(TerminalText.SHOWN)
                     .addKeyValue("data-dir", config.dataDir())
                     .addKeyValue("members", members)
                     .log("converting a data directory restored by etcdutl");

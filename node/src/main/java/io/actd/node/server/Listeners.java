@@ -5,6 +5,7 @@ import io.actd.actors.api.ServiceStatus.Phase;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.pekkocluster.PekkoCluster;
 import io.actd.extensions.NodeStatus;
+import io.actd.extensions.TerminalText;
 import io.actd.extensions.Url;
 import io.actd.grpc.ApiServer;
 import io.actd.grpc.TrafficType;
@@ -181,7 +182,9 @@ final class Listeners {
         api.statusGate().setStatusOnly(false);
         bindClients(api);
         clientsOpen = true;
-        log.info("ready to serve client requests");
+        log.atInfo()
+                .addArgument(new TerminalText("The member is ready to serve client requests."))
+                .log("ready to serve client requests");
         logServing(clientUrls, urls.http().isEmpty() ? "grpc+http" : "grpc");
         logServing(httpUrls, "http");
         api.announce(urls.http().isEmpty() ? clientUrls : httpUrls);
@@ -234,7 +237,7 @@ final class Listeners {
     private static void logServing(List<String> urls, String traffic) {
         for (var url : urls) {
             log.atInfo()
-                    .addArgument(url) // for a terminal; etcd's line has no scheme
+                    .addArgument(new TerminalText("  Client URL      " + url))
                     .addKeyValue("traffic", traffic)
                     .addKeyValue("address", url.substring(url.indexOf("://") + 3))
                     .log(

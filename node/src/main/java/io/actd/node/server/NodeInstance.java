@@ -15,11 +15,11 @@ import io.actd.actors.peer.pekkocluster.PekkoConfig;
 import io.actd.actors.peer.transport.TcpNetwork;
 import io.actd.extensions.MemberSetup;
 import io.actd.extensions.OpenedMember;
+import io.actd.extensions.TerminalText;
 import io.actd.extensions.Url;
 import io.actd.grpc.ApiServer;
 import io.actd.node.config.InitialCluster;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.log.LogLevels;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.node.tls.PeerTls;
 import io.actd.persistence.backend.split.BackendFactory;
@@ -246,7 +246,7 @@ final class NodeInstance {
     }
 
     private void onProgress(String line) {
-        log.info(LogLevels.PROGRESS, line);
+        log.info("{}", line, TerminalText.SHOWN);
         lastProgress = line;
     }
 

@@ -1,6 +1,7 @@
 package io.actd.node.server;
 
 import io.actd.actors.member.MemberConfig;
+import io.actd.extensions.TerminalText;
 import io.actd.extensions.Url;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
@@ -42,6 +43,8 @@ final class StartupLog {
                 .addKeyValue("listen-client-urls", Url.texts(config.urls().clients()))
                 .addKeyValue("listen-metrics-urls", Url.texts(config.urls().metrics()))
                 .addKeyValue("listen-management-urls", Url.texts(config.urls().management()))
+                .addArgument(new TerminalText(
+                        "  Data directory  " + config.dataDir().toAbsolutePath().normalize()))
                 .log("starting an etcd server");
         log.atInfo()
                 .addKeyValue("local-member-id", id)
