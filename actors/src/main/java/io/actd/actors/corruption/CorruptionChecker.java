@@ -138,7 +138,7 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
         return this;
     }
 
-    /** If the checker fails, the member serves clients as it would without the check. */
+    /** Ends the comparison. After a failure, the member serves clients as it would without the check. */
     @Override
     public Behavior<Command> onSignal(Signal signal) {
         collector.stop();
@@ -269,7 +269,7 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
         proposeAlarm(AlarmAction.DEACTIVATE, alarm.getMemberID());
     }
 
-    /** Ignores the outcome: a lost proposal is repeated by the next comparison. */
+    /** Proposes the change and ignores the outcome, because the next comparison repeats a lost proposal. */
     private void proposeAlarm(AlarmAction action, long memberId) {
         member.propose(member.alarmCommand(action, memberId, AlarmType.CORRUPT), outcome -> {});
     }

@@ -171,7 +171,7 @@ final class RecordFetcher {
         return electionTimeout.toNanos() + factor * NANOS_PER_BYTE * bytes;
     }
 
-    /** A repeated request would put a second copy on a link that is still busy with the first. */
+    /** Returns whether a response may be on its way. A repeated request would put a second copy on a link that is still busy with the first. */
     private boolean mayStillArrive() {
         return !isOverdue(LIVE_CONNECTION_FACTOR)
                 && asked.stream()
@@ -239,7 +239,7 @@ final class RecordFetcher {
         return repaired;
     }
 
-    /** Even a lost record is asked for again, because a peer may become able to read it. */
+    /** Schedules the next attempt for each record of the batch. Even a lost record is asked for again, because a peer may become able to read it. */
     private void endBatch(boolean allHaveResponded) {
         var lost = new ArrayList<DamagedRecord>();
         for (var record : batch) {

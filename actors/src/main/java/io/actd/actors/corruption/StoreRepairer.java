@@ -172,7 +172,7 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
         check();
     }
 
-    /** Returns null unless only a snapshot can help. The peers may have compacted a record that this member's next entry needs. */
+    /** Returns why only a snapshot can help, or null. The peers may have compacted a record that this member's next entry needs. */
     private @Nullable String replacementReason() {
         if (damage.tableDamage() != null) return damage.tableDamage();
         return awaitsRepair && fetcher.hasGivenUp()

@@ -224,7 +224,7 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
         send(register(call), call);
     }
 
-    /** The next leader may be known already. If this member still leads, the request waits for the next tick. */
+    /** Sends the request to the next leader, if that is known. If this member still leads, the request waits for the next tick. */
     private void onRetry(PendingRequest call) {
         long id = register(call);
         if (member.status().leader() != member.memberId()) send(id, call);
@@ -253,7 +253,7 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
         batchFor(leader).addRequests(call.forward.toLeaderRequest(id));
     }
 
-    /** Called on any thread. */
+    /** Completes or retries a request that this member has served. Called on any thread. */
     private void onLocalOutcome(PendingRequest call, Outcome outcome) {
         var error = outcome instanceof Outcome.Failure failure ? failure.error() : null;
         if (error != null && isRetried(call, error) && !call.forward.isClusterChange()) self.tell(new Retry(call));
@@ -272,7 +272,7 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
     }
 
     /**
-     * False for a cluster change that was already sent. A second promotion would be rejected if the first succeeded, and
+     * Returns false for a cluster change that was already sent. A second promotion would be rejected if the first succeeded, and
      * a second transfer to a voter that does not respond would pause writes again.
      */
     private static boolean maySend(PendingRequest call) {
@@ -294,7 +294,7 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
         }
     }
 
-    /** True if the leadership has moved. A request about a lease also waits for a leader that other clients keep busy. */
+    /** Returns true if the leadership has moved. A request about a lease also waits for a leader that other clients keep busy. */
     private static boolean isRetried(PendingRequest call, EtcdError error) {
         return switch (error) {
             case NOT_LEADER, NO_LEADER, LEADER_CHANGED, NOT_PRIMARY_LESSOR, STOPPED -> true;

@@ -25,7 +25,11 @@ public final class MessageCodec {
 
     private MessageCodec() {}
 
-    /** Parses a frame. Commands still refer to its bytes, until {@link #decode} copies them. */
+    /**
+     * Parses a frame. Commands still refer to its bytes, until {@link #decode} copies them.
+     *
+     * @throws InvalidProtocolBufferException if the frame is not an envelope
+     */
     public static Envelope parse(ByteBuffer frame) throws InvalidProtocolBufferException {
         if (frame.remaining() >= MIN_ALIASED_BYTES) {
             var in = UnsafeByteOperations.unsafeWrap(frame).newCodedInput();
@@ -132,7 +136,11 @@ public final class MessageCodec {
                 .addAllLearners(metadata.membership().learners());
     }
 
-    /** @throws IllegalArgumentException if the message is invalid, or of a kind that this version does not know */
+    /**
+     * Returns the message in an envelope that member {@code from} has sent to member {@code to}.
+     *
+     * @throws IllegalArgumentException if the message is invalid, or of a kind that this version does not know
+     */
     public static PeerMessage decode(Envelope in, long from, long to) {
         long term = in.getTerm();
         return switch (in.getBodyCase()) {

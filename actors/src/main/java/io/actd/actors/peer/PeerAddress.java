@@ -9,7 +9,11 @@ import java.util.List;
  * @param peerUrls the URLs to dial; if there are none, the member can only dial in
  */
 public record PeerAddress(long memberId, List<String> peerUrls) {
-    /** Copies the URLs; throws {@link IllegalArgumentException} for ID 0. */
+    /**
+     * Copies the URLs.
+     *
+     * @throws IllegalArgumentException if the member ID is 0
+     */
     public PeerAddress {
         peerUrls = List.copyOf(peerUrls);
         if (memberId == 0) {

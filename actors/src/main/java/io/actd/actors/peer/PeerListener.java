@@ -32,9 +32,9 @@ public interface PeerListener {
         return false;
     }
 
-    /** The network has started an actor that is no child of the member, and that must not terminate. */
+    /** Called when the network has started an actor that is no child of the member, and that must not terminate. */
     default void onActorStarted(ActorRef<?> actor) {}
 
-    /** The network is about to stop that actor. */
+    /** Called before the network stops an actor that it has passed to {@link #onActorStarted}. */
     default void onActorStopping(ActorRef<?> actor) {}
 }

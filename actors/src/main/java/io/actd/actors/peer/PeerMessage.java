@@ -17,14 +17,16 @@ public sealed interface PeerMessage {
      */
     int MAX_COMMAND_BYTES = 255 << 20;
 
-    /** A larger batch of forwarded proposals is split into several messages. A single proposal may be larger. */
+    /** Maximum size of a batch of forwarded proposals, above which it is split. A single proposal may be larger. */
     int MAX_FORWARDED_BYTES = 1 << 20;
 
     /** Maximum size of the data in a {@link SnapshotChunk}. */
     int MAX_CHUNK_BYTES = 1 << 20;
 
+    /** Returns the member ID of the sender. */
     long from();
 
+    /** Returns the member ID of the receiver. */
     long to();
 
     /** Returns whether the message travels on the Pipeline channel, as all do that may be large. The Stream channel carries the others. */
@@ -94,7 +96,11 @@ public sealed interface PeerMessage {
             ByteString bytes,
             long totalBytes)
             implements PeerMessage {
-        /** Throws {@link IllegalArgumentException} if the data exceeds {@link #MAX_CHUNK_BYTES}. */
+        /**
+         * Creates a chunk.
+         *
+         * @throws IllegalArgumentException if the data exceeds {@link #MAX_CHUNK_BYTES}
+         */
         public SnapshotChunk {
             if (bytes.size() > MAX_CHUNK_BYTES) throw new IllegalArgumentException("chunk of " + bytes.size());
         }

@@ -23,11 +23,12 @@ public record PeerUrl(boolean tls, String host, int port, String dialHost) {
     private static final Pattern TCP = Pattern.compile("(?i)http(s?)://(?:\\[([^]]+)]|([^:/\\[]*)):(\\d{1,5})");
     private static final Pattern UNIX = Pattern.compile("(?i)unix(s?):(?://)?(.+)");
 
+    /** Creates a URL that is dialed at its own host. */
     public PeerUrl(boolean tls, String host, int port) {
         this(tls, host, port, host);
     }
 
-    /** Like {@link #parse}, and also accepts the result of {@code TcpNetwork.at}. */
+    /** Parses a peer URL that may be followed by {@link #AT} and the address to dial; empty if the text is none. */
     public static Optional<PeerUrl> parseWithAddress(String text) {
         int at = text.indexOf(AT);
         if (at < 0 || UNIX.matcher(text).matches()) return parse(text);
@@ -35,7 +36,7 @@ public record PeerUrl(boolean tls, String host, int port, String dialHost) {
                 .map(url -> new PeerUrl(url.tls, url.host, url.port, text.substring(at + AT.length())));
     }
 
-    /** Empty if the text is not a peer URL; a membership may hold any text (spec M-9). */
+    /** Parses a peer URL. The result is empty for any other text, which a membership may hold (spec M-9). */
     public static Optional<PeerUrl> parse(String text) {
         var unix = UNIX.matcher(text);
         if (unix.matches()) return Optional.of(new PeerUrl(!unix.group(1).isEmpty(), unix.group(2), -1));
@@ -45,12 +46,12 @@ public record PeerUrl(boolean tls, String host, int port, String dialHost) {
         return Optional.of(new PeerUrl(!tcp.group(1).isEmpty(), host, Integer.parseInt(tcp.group(4))));
     }
 
-    /** Skips texts that are not peer URLs. */
+    /** Parses each text with {@link #parseWithAddress}, and skips those that are not peer URLs. */
     public static List<PeerUrl> parseAll(Collection<String> texts) {
         return texts.stream().flatMap(text -> parseWithAddress(text).stream()).toList();
     }
 
-    /** The URLs that Pekko accepts as the address of an actor system. */
+    /** Returns those of the URLs that Pekko accepts as the address of an actor system. */
     public static List<PeerUrl> forArtery(Collection<String> texts) {
         return parseAll(texts).stream().filter(PeerUrl::isStrictUri).toList();
     }
@@ -63,21 +64,23 @@ public record PeerUrl(boolean tls, String host, int port, String dialHost) {
         }
     }
 
+    /** Returns whether this is the URL of a Unix socket. */
     public boolean unix() {
         return port < 0;
     }
 
-    /** The name that the server's certificate must have. */
+    /** Returns the name that the server's certificate must have. */
     public String serverName() {
         var name = unix() ? host.substring(host.lastIndexOf('/') + 1).replaceFirst(":\\d+$", "") : host;
         return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
     }
 
-    /** The host as written in a URI: an IPv6 address is in brackets. */
+    /** Returns the host as it is written in a URI, where an IPv6 address is in brackets. */
     public String uriHost() {
         return host.contains(":") ? "[" + host + "]" : host;
     }
 
+    /** Returns the address that an actor system with this name has at this URL. */
     public Address address(String system) {
         return new Address("pekko", system, uriHost(), port);
     }

@@ -24,6 +24,7 @@ public final class RateLimitedLogger {
     private final Clock clock;
     private final Map<String, Subject> subjects = new LinkedHashMap<>();
 
+    /** Creates a logger that writes to {@code log}. */
     public RateLimitedLogger(Logger log, Clock clock) {
         this.log = log;
         this.clock = clock;
@@ -34,7 +35,7 @@ public final class RateLimitedLogger {
         warn(subject, text, null);
     }
 
-    /** Like {@link #warn(String, String)}, with the field {@code error} unless that is null. */
+    /** Logs like {@link #warn(String, String)}, and adds the field {@code error} unless that is null. */
     public synchronized void warn(String subject, String text, @Nullable String error) {
         long now = clock.nanoTime();
         var known = subjects.get(subject);

@@ -20,19 +20,19 @@ public final class Supervision {
 
     private Supervision() {}
 
-    /** Stops the actor on any exception. For actors that write to disk or hold state that cannot be rebuilt. */
+    /** Stops the actor on any exception. Use it for actors that write to disk or hold state that cannot be rebuilt. */
     public static <T> Behavior<T> stopOnFailure(Behavior<T> behavior, Failpoints failpoints) {
         return failpoints.isArmed()
                 ? Behaviors.intercept(() -> new FailpointInterceptor<T>(failpoints), behavior)
                 : behavior;
     }
 
-    /** Restarts the actor after an exception, as {@code actd.supervision.restart} says. For actors that clients wait for. */
+    /** Restarts the actor after an exception, as {@code actd.supervision.restart} says. Use it for actors that clients wait for. */
     public static <T> Behavior<T> restartOnFailure(Behavior<T> behavior, Failpoints failpoints) {
         return restart(behavior, failpoints, "restart");
     }
 
-    /** Restarts the actor after an exception, as {@code actd.supervision.slow-restart} says. For actors that work in the background. */
+    /** Restarts the actor after an exception, as {@code actd.supervision.slow-restart} says. Use it for actors that work in the background. */
     public static <T> Behavior<T> restartSlowly(Behavior<T> behavior, Failpoints failpoints) {
         return restart(behavior, failpoints, "slow-restart");
     }
@@ -42,7 +42,11 @@ public final class Supervision {
                 .onFailure(Exception.class, strategy(context.getSystem(), strategy)));
     }
 
-    /** Returns the strategy with this name below {@code actd.supervision} in the configuration. */
+    /**
+     * Returns the strategy with this name below {@code actd.supervision} in the configuration.
+     *
+     * @throws com.typesafe.config.ConfigException if the strategy is missing or malformed
+     */
     public static SupervisorStrategy strategy(ActorSystem<?> system, String name) {
         var config = system.settings().config().getConfig("actd.supervision." + name);
         // The stash takes the place of the mailbox, and must not drop messages.

@@ -1,4 +1,4 @@
-/** Decides whether a failed actor resumes, restarts, or stops the whole member. */
+/** Decides whether a failed actor restarts, and whether its member reopens or ends. */
 @NullMarked
 package io.actd.actors.supervision;
 

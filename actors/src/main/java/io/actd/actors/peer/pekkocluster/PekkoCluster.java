@@ -29,7 +29,7 @@ public final class PekkoCluster implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PekkoCluster.class);
     private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Never starts. */
+    /** An instance that never creates an actor system. */
     public static final PekkoCluster NONE = new PekkoCluster("", null, false);
 
     /** Terminates and replaces this system, if it is the current one. */
@@ -37,11 +37,17 @@ public final class PekkoCluster implements AutoCloseable {
 
     /** Creates an actor system with the settings of {@link PekkoConfig#of}. It may block. */
     public interface Factory {
-        /** Returns a system whose address is this peer URL. The URL is empty if other members cannot reach the system. */
+        /**
+         * Returns a system whose address is this peer URL. The URL is empty if other members cannot reach the system.
+         *
+         * @throws IOException if there is no free port for Artery
+         */
         ActorSystem<?> create(String url) throws IOException;
     }
 
+    /** The peer URL at which other members reach the first system; empty if they cannot. */
     public final String arteryUrl;
+
     private final @Nullable Factory factory;
     private final boolean startsAlone;
     private volatile String nextUrl;
@@ -49,7 +55,7 @@ public final class PekkoCluster implements AutoCloseable {
     private volatile CompletableFuture<Done> terminated = CompletableFuture.completedFuture(Done.getInstance());
 
     /**
-     * Creates no system yet.
+     * Creates the owner of the systems. The {@link ReachabilityMonitor} starts the first one when it is needed.
      *
      * @param arteryUrl where other members reach the first system; empty if they cannot
      * @param factory null for {@link #NONE}
@@ -68,7 +74,7 @@ public final class PekkoCluster implements AutoCloseable {
         if (!texts.isEmpty()) nextUrl = texts.get((texts.indexOf(nextUrl) + 1) % texts.size());
     }
 
-    /** Only a leader forms a Pekko cluster. Until there is one, the system would only take CPU time from the start of the member. */
+    /** Returns whether to start the system. Only a leader forms a Pekko cluster. Until there is one, the system would only take CPU time from the start of the member. */
     boolean isNeeded(int members, boolean hasLeader) {
         return factory != null && (startsAlone || (members > 1 && hasLeader));
     }

@@ -25,7 +25,7 @@ public final class PekkoConfig {
     private PekkoConfig() {}
 
     /**
-     * Settings with Pekko Cluster.
+     * Returns the settings of an actor system with Artery and Pekko Cluster.
      *
      * @param bind a free port on loopback, to which the peer port relays Artery's connections
      * @param urls peer URLs that lead to this process. The first that Pekko accepts becomes the address of the actor system; if it is
@@ -49,16 +49,16 @@ public final class PekkoConfig {
         return ConfigFactory.parseMap(addresses, "peer URLs").withFallback(defaults());
     }
 
-    /** Settings that precede those of {@link #of} if the secret is required: Artery can prove it only in a TLS handshake. */
+    /** Returns the settings that precede those of {@link #of} if the secret is required: Artery can prove it only in a TLS handshake. */
     public static Config withSecret() {
         return ConfigFactory.parseMap(Map.of(ARTERY + "transport", "tls-tcp"));
     }
 
     /**
-     * Settings for what gossip says about this member.
+     * Returns the settings for what gossip says about this member.
      *
      * @param zone empty for none
-     * @param release the version of actd, such as {@code 0.2.0} or {@code 0.3.0-rc.1}
+     * @param release the version of actd, such as {@code 1.0.0} or {@code 1.0.0-rc.1}
      */
     public static Config attributes(String zone, String release) {
         var roles = zone.isEmpty() ? List.of() : List.of(ZONE_ROLE + zone);
@@ -77,7 +77,7 @@ public final class PekkoConfig {
                 > 0;
     }
 
-    /** Settings without Artery and Pekko Cluster. Raft needs neither. */
+    /** Returns the settings of an actor system without Artery and Pekko Cluster. Raft needs neither. */
     public static Config withoutCluster() {
         var local = Map.ofEntries(
                 Map.entry("pekko.actor.provider", "local"),
@@ -104,10 +104,12 @@ public final class PekkoConfig {
                 .findFirst();
     }
 
+    /** Returns the address on which Artery listens under the settings of {@link #of}. */
     public static InetSocketAddress arteryBindAddress(Config config) {
         return new InetSocketAddress(config.getString(ARTERY + "bind.hostname"), config.getInt(ARTERY + "bind.port"));
     }
 
+    /** Returns whether Artery requires TLS under these settings. */
     public static boolean arteryHasTls(Config config) {
         return config.getString(ARTERY + "transport").equals("tls-tcp");
     }

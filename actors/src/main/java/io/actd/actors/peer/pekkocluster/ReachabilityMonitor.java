@@ -49,18 +49,23 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
     /** Limits how often the time outside the leader's cluster doubles. */
     private static final int MAX_DOUBLINGS = 6;
 
+    /** The messages of the monitor. */
     public sealed interface Command extends DeadLetterSuppression {}
 
     /** The members in the applied membership. */
     public record Members(Collection<PeerAddress> members) implements Command {}
 
-    /** @param memberId 0 if there is no Raft leader */
+    /** Raft has a new leader, or none if the ID is 0. */
     public record LeaderChanged(long memberId) implements Command {}
 
-    /** @param arteryUrl replaces the address from its peer URLs; empty if that member takes no part in the Pekko cluster */
+    /**
+     * A peer has named its address in Pekko Cluster, which replaces the one from its peer URLs.
+     *
+     * @param arteryUrl empty if that member takes no part in the Pekko cluster
+     */
     public record Announced(long memberId, String arteryUrl) implements Command {}
 
-    /** @param connected whether this member has a connection to that peer for Raft */
+    /** This member now has a connection for Raft to that peer, or none. */
     public record ConnectionsChanged(long memberId, boolean connected) implements Command {}
 
     record SystemChanged() implements Command {}
@@ -127,6 +132,7 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
         onMembers(known.members);
     }
 
+    /** Creates the behavior for the member {@code selfId}. It reports each change to the listener and the metrics. */
     public static Behavior<Command> create(
             PekkoCluster pekko, long selfId, PeerListener listener, PeerMetrics metrics) {
         var known = new Known();

@@ -21,7 +21,7 @@ public final class ShutdownDeadline extends AbstractExtensionId<ShutdownDeadline
     /** Well above Artery's {@code shutdown-flush-timeout}. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** Called by Pekko. */
+    /** Creates the ID of the extension. Pekko calls it by reflection. */
     public ShutdownDeadline() {}
 
     @Override

@@ -20,7 +20,7 @@ public final class PeerSecret {
     /** One HMAC for each of two secrets. */
     static final int PROOF_BYTES = 2 * MAC_BYTES;
 
-    /** For a member without a secret. */
+    /** The public secret of a member that has none of its own. */
     public static final PeerSecret NONE = new PeerSecret(List.of(PUBLIC));
 
     /** What a proof is for. It is invalid for any other purpose. The names are part of the protocol. */
@@ -40,7 +40,7 @@ public final class PeerSecret {
      * Parses one or two lines, each with a secret of at least 32 characters; one of two may be {@code none}. Ignores blank lines and
      * surrounding white space.
      *
-     * @throws IllegalArgumentException with a message that does not quote the text
+     * @throws IllegalArgumentException if the text has another form. The message does not quote it
      */
     public static PeerSecret parse(String text) {
         var lines =

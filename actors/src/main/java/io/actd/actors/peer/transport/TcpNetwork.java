@@ -84,7 +84,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
      * Listens on these peer URLs until {@link #close}. Channels are rejected until the network is {@link #open}.
      *
      * @param directory responds to {@link #ask}; must not block
-     * @throws IOException naming the first URL that cannot be bound
+     * @throws IOException if a URL is malformed or cannot be bound. The message names the first such URL
      */
     public void listen(List<String> urls, Function<ClusterInfoRequest, CompletionStage<ClusterInfoResponse>> directory)
             throws IOException {
@@ -135,7 +135,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
         respond(channel, response().setError(error));
     }
 
-    /** Null if the channel may be opened (track record M4). */
+    /** Returns why the channel must not be opened, or null if it may (track record M4). */
     private static @Nullable String check(OpenChannel request, Hello self) {
         var sender = request.getSender();
         if (sender.getIncarnationId() != self.getIncarnationId()) {

@@ -10,24 +10,49 @@ public interface TlsProvider {
     /** The server name (SNI) that marks a connection of Artery whose TLS handshake proves the secret. */
     String ARTERY_SERVER_NAME = "artery.actd.invalid";
 
-    /** Does not block. */
+    /** Returns the current peer secret. It does not block. */
     PeerSecret secret();
 
-    /** The engine for an accepted connection of Artery. If the secret is required, its handshake fails unless the client knows it. */
+    /**
+     * Creates the engine for an accepted connection of Artery. If the secret is required, its handshake fails unless
+     * the client knows it.
+     *
+     * @throws SSLException if the certificates or keys are missing or unusable
+     */
     SSLEngine arteryServer() throws SSLException;
 
-    /** The engine for an accepted connection. */
+    /**
+     * Creates the engine for an accepted connection.
+     *
+     * @throws SSLException if the certificates or keys are missing or unusable
+     */
     SSLEngine server() throws SSLException;
 
-    /** The engine for a connection to that host. */
+    /**
+     * Creates the engine for a connection to that host.
+     *
+     * @throws SSLException if the certificates or keys are missing or unusable
+     */
     SSLEngine client(String host, int port) throws SSLException;
 
-    /** The engine for a connection to this member's own Artery port; it does not compare host names. */
+    /**
+     * Creates the engine for a connection to this member's own Artery port. It does not compare host names.
+     *
+     * @throws SSLException if the certificates or keys are missing or unusable
+     */
     SSLEngine loopbackClient() throws SSLException;
 
-    /** Called after the handshake of an accepted connection; throws to reject it. */
+    /**
+     * Verifies the client after the handshake of an accepted connection.
+     *
+     * @throws SSLException if the connection must be rejected
+     */
     void verifyClient(SSLSession session, SocketAddress remote) throws SSLException;
 
-    /** Called after the handshake with that host; throws to reject it. */
+    /**
+     * Verifies the server after the handshake with that host.
+     *
+     * @throws SSLException if the connection must be rejected
+     */
     void verifyServer(SSLSession session, String host) throws SSLException;
 }
