@@ -36,6 +36,8 @@
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-management-cluster-http_${scala.binary.version}</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><scope>test</scope></dependency>
+    <!-- actd-junit5 lacks the native library for an Intel Mac. -->
+    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

@@ -25,6 +25,8 @@
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-projection-eventsourced_${scala.binary.version}</artifactId><version>${pekko.projection.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_${scala.binary.version}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><scope>test</scope></dependency>
+    <!-- actd-junit5 lacks the native library for an Intel Mac. -->
+    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-jdbc_${scala.binary.version}</artifactId><version>1.1.1</version><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.4</version><scope>test</scope></dependency>
   </dependencies>

@@ -24,6 +24,8 @@
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-tools_${scala.binary.version}</artifactId><version>${pekko.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-management-cluster-bootstrap_${scala.binary.version}</artifactId><version>${pekko.management.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><scope>test</scope></dependency>
+    <!-- actd-junit5 lacks the native library for an Intel Mac. -->
+    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
