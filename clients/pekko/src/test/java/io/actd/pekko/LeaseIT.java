@@ -181,11 +181,11 @@ class LeaseIT {
     void ownerDisconnected_losesLeaseBeforeNextOwnerAcquires(ActdCluster cluster) throws Exception {
         try (var proxy = new TcpProxy(cluster.leader().url())) {
             one.terminate();
-            one = TestActorSystems.start(proxy.url(), "");
+            one = TestActorSystems.start(proxy.url(), TIMEOUTS);
             var lost = new LinkedBlockingQueue<Optional<Throwable>>();
             var lease = lease(one, "kept", "owner");
             assertTrue(done(lease.acquire(lost::add)));
-            assertEquals(null, lost.poll(7, TimeUnit.SECONDS), "within more than a session's time");
+            assertEquals(null, lost.poll(32, TimeUnit.SECONDS), "within more than a session's time");
             assertFalse(done(lease(two, "kept", "another").acquire()));
 
             proxy.pause();
