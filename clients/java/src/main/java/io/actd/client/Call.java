@@ -51,7 +51,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     }
 
     /** The phases of a call, in their order. Only a backoff returns to the phase before it. */
-    private enum State {
+    private enum Phase {
         /** Waits to learn whether the cluster supports request IDs. A request that needs no extension skips this. */
         PROBING,
         /** Waits before it probes again, because the cluster has not decided its version yet. */
@@ -101,7 +101,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private final List<Attempt> running = new ArrayList<>(2);
     private final Set<Endpoint> tried = new HashSet<>(4);
     private final Map<String, String> failures = new LinkedHashMap<>(4);
-    private State state;
+    private Phase phase;
     /** Whether an attempt that has closed may have been executed. It never becomes false again. */
     private boolean mayBeExecuted;
     /** The nanoTime at which the backoff ends. It is valid only during one. */
@@ -137,7 +137,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         this.deadline = System.nanoTime() + timeout.toNanos();
         this.nextTickNanos = deadline;
         this.hedgeDelayNanos = Math.min(calls.settings().hedgeDelay().toNanos(), timeout.toNanos() / 3);
-        this.state = wantsId() || needsExtensions() ? State.PROBING : State.SENDING;
+        this.phase = wantsId() || needsExtensions() ? Phase.PROBING : Phase.SENDING;
     }
 
     /**
@@ -161,17 +161,17 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
 
     /** Starts the call, or continues it after a backoff. */
     void start() {
-        if (state() == State.PROBING) probe();
+        if (phase() == Phase.PROBING) probe();
         else tryNextEndpoint();
     }
 
-    private synchronized State state() {
-        return state;
+    private synchronized Phase phase() {
+        return phase;
     }
 
-    /** Returns whether no further attempt may start. The future completes a moment before the state is closed. */
+    /** Returns whether no further attempt may start. The future completes a moment before the phase is closed. */
     private synchronized boolean hasEnded() {
-        return state == State.TIMED_OUT || isDone();
+        return phase == Phase.TIMED_OUT || isDone();
     }
 
     private boolean wantsId() {
@@ -207,8 +207,8 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
 
     private void onProbed(@Nullable String id) {
         synchronized (this) {
-            if (state != State.PROBING) return;
-            state = State.SENDING;
+            if (phase != Phase.PROBING) return;
+            phase = Phase.SENDING;
             requestId = id;
         }
         tryNextEndpoint();
@@ -233,11 +233,11 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
 
     private synchronized void resumeAfter(long nanos) {
         long at = System.nanoTime() + nanos;
-        if (!state.isBackoff() || at - resumeAt > 0) resumeAt = at;
-        state = switch (state) {
-            case PROBING -> State.PROBE_BACKOFF;
-            case SENDING -> State.RETRY_BACKOFF;
-            case PROBE_BACKOFF, RETRY_BACKOFF, TIMED_OUT, CLOSED -> state;
+        if (!phase.isBackoff() || at - resumeAt > 0) resumeAt = at;
+        phase = switch (phase) {
+            case PROBING -> Phase.PROBE_BACKOFF;
+            case SENDING -> Phase.RETRY_BACKOFF;
+            case PROBE_BACKOFF, RETRY_BACKOFF, TIMED_OUT, CLOSED -> phase;
         };
         scheduleTickBy(resumeAt);
     }
@@ -330,7 +330,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         calls.remove(this);
         List<Attempt> others;
         synchronized (this) {
-            state = State.CLOSED;
+            phase = Phase.CLOSED;
             if (running.isEmpty()) return;
             others = List.copyOf(running);
         }
@@ -358,10 +358,10 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         var overdue = new ArrayList<Attempt>(0);
         synchronized (this) {
             if (hasEnded()) return;
-            resume = state.isBackoff() && now - resumeAt >= 0;
-            if (resume) state = state == State.PROBE_BACKOFF ? State.PROBING : State.SENDING;
+            resume = phase.isBackoff() && now - resumeAt >= 0;
+            if (resume) phase = phase == Phase.PROBE_BACKOFF ? Phase.PROBING : Phase.SENDING;
             nextTickNanos = deadline;
-            if (state.isBackoff()) scheduleTickBy(resumeAt);
+            if (phase.isBackoff()) scheduleTickBy(resumeAt);
             for (var attempt : running) {
                 if (attempt.becameOverdue(now)) overdue.add(attempt);
                 else if (!attempt.overdueReported) scheduleTickBy(attempt.hedgeAtNanos);
@@ -372,15 +372,15 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     }
 
     private void onDeadline() {
-        State before;
+        Phase before;
         List<Attempt> open;
         synchronized (this) {
-            if (state == State.TIMED_OUT || state == State.CLOSED) return;
-            before = state;
-            state = State.TIMED_OUT;
+            if (phase == Phase.TIMED_OUT || phase == Phase.CLOSED) return;
+            before = phase;
+            phase = Phase.TIMED_OUT;
             open = List.copyOf(running);
         }
-        if (before == State.PROBING || before == State.PROBE_BACKOFF)
+        if (before == Phase.PROBING || before == Phase.PROBE_BACKOFF)
             failWithTimeout(calls.requestIds().failureReasons());
         else if (open.isEmpty()) failWithTimeout(failureReasons());
         else open.forEach(Attempt::cancel);
@@ -449,7 +449,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             if (action == Action.REJECTED && isWrite())
                 action = attempt.sentId != null ? onRejectedWithId(status) : onRejectedWithoutId(status);
             if (action == Action.LOGIN) tried.remove(attempt.endpoint);
-            timedOut = state == State.TIMED_OUT;
+            timedOut = phase == Phase.TIMED_OUT;
         }
         if (isDone()) return;
         if (timedOut) {
