@@ -2,6 +2,7 @@ package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandGroup;
 import io.actd.node.rpc.RpcException;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthDisableRequest;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthEnableResponse;
@@ -25,7 +26,7 @@ final class AuthCommands extends CommandGroup {
             try {
                 response = call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
             } catch (RpcException e) {
-                if (!e.text().equals("etcdserver: root user does not have root role")) throw e;
+                if (!e.is(EtcdError.ROOT_ROLE_MISSING)) throw e;
                 grantRootRole(); // spec CT-22
                 response = call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
             }
@@ -38,7 +39,7 @@ final class AuthCommands extends CommandGroup {
                         AuthGrpc.getRoleAddMethod(),
                         AuthRoleAddRequest.newBuilder().setName("root").build());
             } catch (RpcException e) {
-                if (!e.text().equals("etcdserver: role name already exists")) throw e;
+                if (!e.is(EtcdError.ROLE_EXISTS)) throw e;
             }
             var grant = AuthUserGrantRoleRequest.newBuilder()
                     .setUser("root")

@@ -33,7 +33,7 @@ record ClusterHistory(ClientCommand command) implements History {
             try {
                 return page(request);
             } catch (RpcException e) {
-                if (at != null || !e.text().equals(EtcdError.COMPACTED.text())) throw withAdvice(e);
+                if (at != null || !e.is(EtcdError.COMPACTED)) throw withAdvice(e);
                 throw CommandException.error(
                         "the cluster was compacted while its current keys were being read: repeat the command");
             }
@@ -56,7 +56,7 @@ record ClusterHistory(ClientCommand command) implements History {
             return page.setMore(true).build();
         } catch (RpcException e) {
             // Learners and etcd before 3.7 do not serve RangeStream.
-            if (e.code() != RpcException.UNIMPLEMENTED && !e.text().equals(EtcdError.NOT_SUPPORTED_FOR_LEARNER.text()))
+            if (e.code() != RpcException.UNIMPLEMENTED && !e.is(EtcdError.NOT_SUPPORTED_FOR_LEARNER))
                 throw e;
             return command.call(
                     KVGrpc.getRangeMethod(),

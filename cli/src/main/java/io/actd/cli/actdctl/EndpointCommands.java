@@ -88,7 +88,7 @@ final class EndpointCommands extends CommandGroup {
                 try {
                     client.call(KVGrpc.getRangeMethod(), request);
                 } catch (RpcException e) {
-                    if (!e.text().equals(EtcdError.PERMISSION_DENIED.text())) throw e;
+                    if (!e.is(EtcdError.PERMISSION_DENIED)) throw e;
                 }
                 var active = client.call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance());
                 if (active.getAlarmsCount() > 0) {

@@ -71,7 +71,7 @@ final class HistoryCommand extends ClientCommand {
         try {
             revision = printWithTimes(cluster, key, new PointInTime.Revision(revision));
         } catch (RpcException e) {
-            if (e.code() != RpcException.UNIMPLEMENTED && !e.text().equals(EtcdError.NOT_CAPABLE.text())) throw e;
+            if (e.code() != RpcException.UNIMPLEMENTED && !e.is(EtcdError.NOT_CAPABLE)) throw e;
         }
         while (printed < limit) {
             var change = revision == 0 ? null : lastChange(key, revision);
@@ -138,7 +138,7 @@ final class HistoryCommand extends ClientCommand {
             var found = call(KVGrpc.getRangeMethod(), request.build());
             if (found.getKvsCount() > 0) return found.getKvs(0);
         } catch (RpcException e) {
-            if (!e.text().equals(EtcdError.COMPACTED.text())) throw e;
+            if (!e.is(EtcdError.COMPACTED)) throw e;
             compacted = true;
             return null;
         }

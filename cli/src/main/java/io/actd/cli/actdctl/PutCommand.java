@@ -127,7 +127,7 @@ final class PutCommand extends ClientCommand {
             if (e.code() == RpcException.UNIMPLEMENTED)
                 throw CommandException.error("the server does not support --ttl and --sequential: they need actd");
             // The put itself waits until a new cluster has decided its version.
-            if (!e.text().equals(EtcdError.NOT_CAPABLE.text())) throw e;
+            if (!e.is(EtcdError.NOT_CAPABLE)) throw e;
         }
     }
 

@@ -83,7 +83,7 @@ record QuorumDiagnosis(RpcClient.Settings settings) {
             call.next(settings.callTimeout().toNanos());
             return State.HAS_LEADER;
         } catch (RpcException e) {
-            if (e.text().equals(EtcdError.NO_LEADER.text())) return State.NO_LEADER;
+            if (e.is(EtcdError.NO_LEADER)) return State.NO_LEADER;
             return e.isUnanswered() ? State.UNREACHABLE : State.HAS_LEADER;
         }
     }

@@ -179,7 +179,7 @@ record ServiceKeys(ClientCommand command, String prefix) {
         try {
             return Optional.of(request.get());
         } catch (RpcException e) {
-            if (e.text().equals(EtcdError.PERMISSION_DENIED.text())) return Optional.empty();
+            if (e.is(EtcdError.PERMISSION_DENIED)) return Optional.empty();
             throw e;
         }
     }

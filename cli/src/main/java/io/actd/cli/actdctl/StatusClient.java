@@ -47,7 +47,7 @@ record StatusClient(RpcClient.Settings settings) {
         try {
             return Optional.of(call.apply(request.build()).getToken());
         } catch (RpcException e) {
-            if (e.text().equals(EtcdError.AUTH_NOT_ENABLED.text())) return Optional.empty();
+            if (e.is(EtcdError.AUTH_NOT_ENABLED)) return Optional.empty();
             if (e.code() == RpcException.UNIMPLEMENTED) throw e; // the server is etcd
             throw new RpcClient.AuthenticationException(e);
         }

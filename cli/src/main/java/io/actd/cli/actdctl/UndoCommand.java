@@ -201,7 +201,7 @@ final class UndoCommand extends ClientCommand {
                 printError("Stopped at step " + position + ". The earlier steps have changed " + changes(total.build())
                         + ofAll + ", and remain in effect.");
                 printError(
-                        e.text().equals(EtcdError.COMPACTED.text())
+                        e.is(EtcdError.COMPACTED)
                                 ? "To restore the other keys, repeat the command with --to " + plan.revision
                                         + " and with --backup."
                                 : "Once the cause is removed, " + plan.howToContinue());

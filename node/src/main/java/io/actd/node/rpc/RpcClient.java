@@ -191,7 +191,7 @@ public final class RpcClient implements AutoCloseable {
         try {
             token = call(AuthGrpc.getAuthenticateMethod(), request.build()).getToken();
         } catch (RpcException e) {
-            if (!e.text().equals(EtcdError.AUTH_NOT_ENABLED.text())) throw new AuthenticationException(e);
+            if (!e.is(EtcdError.AUTH_NOT_ENABLED)) throw new AuthenticationException(e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.actd.node.rpc;
 
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.TlsErrors;
 import io.grpc.Status;
 import java.net.ConnectException;
@@ -66,5 +67,10 @@ public final class RpcException extends RuntimeException {
     /** Returns the status description; never null. */
     public String text() {
         return String.valueOf(getMessage());
+    }
+
+    /** Returns whether the server has responded with this error. etcd's protocol identifies an error only by its text. */
+    public boolean is(EtcdError error) {
+        return text().equals(error.text());
     }
 }
