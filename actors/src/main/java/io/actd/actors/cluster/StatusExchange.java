@@ -7,12 +7,15 @@ import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerQueries;
 import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.protocol.peer.PeerProto.StatusResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * on a busy cluster their age would look like lag. Thread-safe.
  */
 public final class StatusExchange {
+private static final Set<Problem> CORRUPTION = Set.of(Problem.CORRUPT, Problem.AWAITS_REPAIR, Problem.DAMAGED_TABLE);
+
 
     private final MemberApi member;
     private final MemberConfig.Reconfiguration config;
@@ -82,8 +87,11 @@ public final class StatusExchange {
                 .setAwaitsHandover(status.awaitsHandover())
                 .setProblem(describe(status.fitness(), fault))
                 .setDegraded(fault != null && fault.isSlowness())
-                .setManaged(config.autoJoin());
-    }
+                .setCorrupt(status.fitness().find(CORRUPTION::contains) != null || ownAlarms().contains(AlarmType.CORRUPT))
+.setManaged(config.autoJoin()); }
+
+private List<AlarmType> ownAlarms() { return member.state().alarms().active(AlarmType.NONE).stream()
+.filter(alarm -> alarm.getMemberID() == member.memberId()).map(AlarmMember::getAlarm).toList(); }
 
     /**
      * Returns the problem that operators see for this member; empty if it has none. The member's alarm says more than a
@@ -93,11 +101,8 @@ public final class StatusExchange {
         if (fitness.has(Problem.DAMAGED_TABLE)) return Problem.DAMAGED_TABLE.text();
         var text = fault == null ? "" : (fault.isSlowness() ? "degraded, because " : "") + fitness.describe(fault);
         if (fault != null && fault.error() != null) return text;
-        return member.state().alarms().active(AlarmType.NONE).stream()
-                .filter(alarm -> alarm.getMemberID() == member.memberId())
-                .map(alarm -> "alarm " + alarm.getAlarm())
-                .findFirst()
-                .orElse(text);
+var alarms = ownAlarms();
+return alarms.isEmpty() ? text : "alarm " + alarms.getFirst();
     }
 
     private static MemberStatus reported(StatusResponse status) {
@@ -110,7 +115,7 @@ public final class StatusExchange {
                 .setStopping(status.getStopping())
                 .setAwaitsHandover(status.getAwaitsHandover())
                 .setProblem(status.getProblem())
-                .setDegraded(status.getDegraded())
+                .setDegraded(status.getDegraded()).setCorrupt(status.getCorrupt())
                 .setManaged(status.getManaged())
                 .build();
     }

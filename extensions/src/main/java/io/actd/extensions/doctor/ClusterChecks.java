@@ -221,7 +221,7 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
     /** Returns the advice for an election that followed the handover of a slow leader; empty for any other. */
     private static Optional<String> slowLeaderAdvice(ClusterEvent election) {
         return SLOW_LEADER_ADVICE.entrySet().stream()
-                .filter(advice -> election.getCause().endsWith(advice.getKey().text()))
+                .filter(advice -> advice.getKey().name().equals(election.getTransferReason()))
                 .map(Map.Entry::getValue)
                 .findAny();
     }

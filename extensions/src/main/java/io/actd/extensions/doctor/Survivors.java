@@ -4,7 +4,6 @@ import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.MemberStatus;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /** What is left of a cluster without a quorum, as one member sees it. */
@@ -34,7 +33,7 @@ public record Survivors(ClusterStatusResponse status) {
     Optional<MemberStatus> mostApplied() {
         return status.getMembersList().stream()
                 .filter(each -> each.getAppliedIndex() > 0)
-                .filter(each -> !each.getProblem().toLowerCase(Locale.ROOT).contains("corrupt"))
+                .filter(each -> !each.getCorrupt())
                 .min(Comparator.comparingLong((MemberStatus each) -> -each.getAppliedIndex())
                         .thenComparing(each -> each.getMember().getIsLearner())
                         .thenComparing(Survivors::name));

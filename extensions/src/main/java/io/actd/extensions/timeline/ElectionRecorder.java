@@ -79,7 +79,7 @@ final class ElectionRecorder {
             if (transfer == null || !knowsFormer) event.setCause(cause).setPrecedence(2);
             else
                 handover = event.setCause(cause + ", because " + transfer.text())
-                        .setPrecedence(3)
+                        .setTransferReason(transfer.name()).setPrecedence(3)
                         .setFailure(transfer.isFailure())
                         .build();
         } else if (state.membership().isVoter(led.leader())) {

@@ -119,7 +119,7 @@ class DiagnosisTest {
         assertTrue(text.contains("start m4 once with --force-new-cluster"), text);
         assertFalse(text.contains("actdctl"), text);
 
-        status.getMembersBuilder(3).setProblem("its store is corrupt");
+        status.getMembersBuilder(3).setProblem("its store is corrupt").setCorrupt(true);
         assertTrue(findings(true).toString().contains("start m1 once with --force-new-cluster"));
     }
 
@@ -249,7 +249,7 @@ class DiagnosisTest {
         var election = ClusterEvent.newBuilder()
                 .setKind(ClusterEvent.Kind.ELECTION)
                 .setFailure(true)
-                .setCause("m2 handed over, because " + TransferReason.SLOW_CPU.text());
+                .setCause("m2 handed over, because " + TransferReason.SLOW_CPU.text()).setTransferReason(TransferReason.SLOW_CPU.name());
         events.addAll(Collections.nCopies(3, election.build()));
         expect("slow-leader");
         assertTrue(findings(true).get(0).getAdvice().contains("CPU limit"));
